@@ -1,4 +1,5 @@
 using Actors.EntityFrameworkCore;
+using Actors.Hosting;
 
 namespace Microsoft.EntityFrameworkCore;
 
@@ -6,9 +7,6 @@ namespace Microsoft.EntityFrameworkCore;
 public static class ActorsModelBuilderExtensions
 {
     internal const string ReceiptEntity = "Actors.Receipt";
-
-    /// <summary>A kind, a slash and a key.</summary>
-    private const int TargetLengthMax = 700;
 
     /// <summary>Adds the table <c>actors_outbox</c>, which has the messages that are not delivered yet.</summary>
     /// <example>
@@ -23,18 +21,19 @@ public static class ActorsModelBuilderExtensions
         table.Property(message => message.Sequence).HasColumnName("sequence").ValueGeneratedOnAdd();
         table.Property(message => message.Id).HasColumnName("id").ValueGeneratedNever();
         table.Property(message => message.Follows).HasColumnName("follows");
-        table.Property(message => message.Target).HasColumnName("target").HasMaxLength(TargetLengthMax);
+        table.Property(message => message.Target).HasColumnName("target");
         table.Property(message => message.TypeNumber).HasColumnName("type");
-        table.Property(message => message.Name).HasColumnName("name").Metadata.SetMaxLength(-1);
-        table.Property(message => message.Body).HasColumnName("body").Metadata.SetMaxLength(-1);
-        table.Property(message => message.Tags).HasColumnName("tags").Metadata.SetMaxLength(-1);
-        table.Property(message => message.TraceParent).HasColumnName("trace_parent").Metadata.SetMaxLength(-1);
+        table.Property(message => message.Name).HasColumnName("name");
+        table.Property(message => message.Body).HasColumnName("body");
+        table.Property(message => message.Tags).HasColumnName("tags");
+        table.Property(message => message.TraceParent).HasColumnName("trace_parent");
         table.Property(message => message.Since).HasColumnName("since");
         table.Property(message => message.DueAt).HasColumnName("due_at");
         table.Property(message => message.RetryAt).HasColumnName("retry_at");
         table.Property(message => message.Attempts).HasColumnName("attempts");
-        table.Property(message => message.ErrorCode).HasColumnName("error_code").Metadata.SetMaxLength(-1);
-        table.Property(message => message.ErrorDetail).HasColumnName("error_detail").Metadata.SetMaxLength(-1);
+        table.Property(message => message.ErrorCode).HasColumnName("error_code");
+        table.Property(message => message.ErrorDetail).HasColumnName("error_detail");
+        OutboxColumns.Configure(table.Metadata, Providers.Of(Providers.NameOf(modelBuilder)));
         table.HasKey(message => message.Sequence);
         table.HasIndex(message => new { message.Target, message.Sequence });
         table.HasIndex(message => message.DueAt);
@@ -52,9 +51,18 @@ public static class ActorsModelBuilderExtensions
     /// protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActorsReceipts();
     /// </code>
     /// </example>
+    /// <exception cref="ActorsSetupException">The context uses SQL Server, MySQL or Oracle Database.</exception>
     public static ModelBuilder AddActorsReceipts(this ModelBuilder modelBuilder)
     {
         ArgumentNullException.ThrowIfNull(modelBuilder);
+        var provider = Providers.NameOf(modelBuilder);
+        if (Providers.Of(provider).LacksReceipts())
+        {
+            throw new ActorsSetupException(
+                $"Receipts and ExecuteOnceAsync need PostgreSQL or SQLite, but the context uses {provider}. "
+                + "Remove AddActorsReceipts() from OnModelCreating. The outbox works without it.");
+        }
+
         var table = modelBuilder.SharedTypeEntity<Dictionary<string, object>>(ReceiptEntity).ToTable(Actors.Participant.ReceiptTable.Name);
         table.IndexerProperty<string>("id").HasColumnName("id").HasColumnType("text");
         table.IndexerProperty<int?>("status").HasColumnName("status");

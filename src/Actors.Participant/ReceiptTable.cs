@@ -20,7 +20,7 @@ internal sealed class ReceiptTable(
     private const string UndoneText =
         """{"status":409,"code":"step-undone","detail":"A saga has undone the step with this key. Use another key for a new request."}""";
 
-    private static readonly RecordedResponse Undone = new(
+    internal static readonly RecordedResponse Undone = new(
         StatusCodes.Status409Conflict,
         new() { [HeaderNames.ContentType] = ["application/problem+json"] },
         Encoding.UTF8.GetBytes(UndoneText));
@@ -95,11 +95,13 @@ internal sealed class ReceiptTable(
         return new RecordedResponse(receipt.Status, details.Headers, details.Bytes ?? Encoding.UTF8.GetBytes(receipt.Text));
     }
 
-    internal async Task<StepOutcome> ReadOutcomeAsync(string stepId) => await ReadAsync(stepId).ConfigureAwait(false) switch
+    internal async Task<StepOutcome> ReadOutcomeAsync(string stepId)
+        => await ReadAsync(stepId).ConfigureAwait(false) is { } receipt ? OutcomeOf(receipt.Status, receipt.Text) : StepOutcome.Barred;
+
+    internal static StepOutcome OutcomeOf(int status, string text) => (status, text) switch
     {
-        null => StepOutcome.Barred,
-        { Status: >= 200 and <= 299 } => StepOutcome.Executed,
-        { Text: UndoneText } => StepOutcome.Undone,
+        (>= 200 and <= 299, _) => StepOutcome.Executed,
+        (_, UndoneText) => StepOutcome.Undone,
         _ => StepOutcome.Refused,
     };
 

@@ -14,21 +14,20 @@ internal static class EventReceipts
         var id = KeyOf(delivery);
         try
         {
-            await ReceiptTransaction.RunAsync(context, delivery, id, HandleAsync, cancellationToken).ConfigureAwait(false);
+            await ReceiptAttempt.RunAsync(context, delivery, id, HandleAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (ReceiptException exception)
         {
             throw new OutageException(exception.Message, inner: exception.InnerException);
         }
 
-        async Task<bool> HandleAsync(ReceiptTransaction locked)
+        async Task<bool> HandleAsync(ILockedReceipts locked)
         {
             if (!locked.IsNew) return false;
 
             await work().ConfigureAwait(false);
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-            await locked.Receipts.StoreAsync(id, RecordedResponse.OfJson(200, "null")).ConfigureAwait(false);
-            await locked.Transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+            await locked.CommitAsync(RecordedResponse.OfJson(200, "null")).ConfigureAwait(false);
             return true;
         }
     }

@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Actors.Participant;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -10,46 +9,42 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>A transaction of a context that has locked the receipt of a request.</summary>
-internal sealed partial class ReceiptTransaction(IDbContextTransaction transaction, ReceiptTable receipts, bool isNew)
+internal sealed partial class ReceiptTransaction(
+    IDbContextTransaction transaction, ReceiptTable receipts, string id, bool isNew, CancellationToken cancellationToken) : ILockedReceipts
 {
-    private static readonly ConditionalWeakTable<object, HashSet<string>> DatabasesOfAttempts = [];
+    private const string BeforeWork = "actors_before_work";
 
-    /// <summary>It is rolled back unless it is committed.</summary>
-    internal IDbContextTransaction Transaction => transaction;
+    public bool IsNew => isNew;
 
-    internal ReceiptTable Receipts => receipts;
-
-    /// <summary>Whether the request had no receipt.</summary>
-    internal bool IsNew => isNew;
-
-    /// <param name="context">The context.</param>
-    /// <param name="attempt">An object that is new in each attempt of the request.</param>
-    /// <param name="id">The request's key.</param>
-    /// <param name="use">Does the work, and commits.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
-    internal static async Task<T> RunAsync<T>(
-        DbContext context, object attempt, string id, Func<ReceiptTransaction, Task<T>> use, CancellationToken cancellationToken)
+    public async Task<StepOutcome> LockStepAsync(string stepId)
     {
-        RequireIdle(context);
-        var address = $"{DatabaseAddress.Of(context)} {TableOf(context)}";
-        var databases = DatabasesOfAttempts.GetOrCreateValue(attempt);
-        RequireFirst(databases, address);
-        try
-        {
-            return await new SingleAttempt(context).ExecuteAsync(() => InTransactionAsync(context, id, use, cancellationToken))
-                .ConfigureAwait(false);
-        }
-        catch
-        {
-            // A later save would write the changes without their receipt.
-            context.ChangeTracker.Clear();
-            lock (databases) databases.Remove(address);
-            throw;
-        }
+        await receipts.LockOrAddAsync(stepId).ConfigureAwait(false);
+        return await receipts.ReadOutcomeAsync(stepId).ConfigureAwait(false);
     }
 
+    public Task<RecordedResponse> ReadResponseAsync() => receipts.ReadResponseAsync(id);
+
+    public Task MarkUndoneAsync(string stepId) => receipts.MarkUndoneAsync(stepId);
+
+    public Task BeginWorkAsync() => transaction.CreateSavepointAsync(BeforeWork, cancellationToken);
+
+    public Task DropWorkAsync() => transaction.RollbackToSavepointAsync(BeforeWork, cancellationToken);
+
+    public async Task CommitAsync(RecordedResponse response)
+    {
+        await receipts.StoreAsync(id, response).ConfigureAwait(false);
+        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Identifies the table of a context's receipts.</summary>
+    internal static string AddressOf(DbContext context) => $"{DatabaseAddress.Of(context)} {TableOf(context)}";
+
+    internal static Task<T> RunAsync<T>(
+        DbContext context, string id, Func<ILockedReceipts, Task<T>> use, CancellationToken cancellationToken)
+        => new SingleAttempt(context).ExecuteAsync(() => InTransactionAsync(context, id, use, cancellationToken));
+
     private static async Task<T> InTransactionAsync<T>(
-        DbContext context, string id, Func<ReceiptTransaction, Task<T>> use, CancellationToken cancellationToken)
+        DbContext context, string id, Func<ILockedReceipts, Task<T>> use, CancellationToken cancellationToken)
     {
         var table = TableOf(context);
         var connection = context.Database.GetDbConnection();
@@ -62,7 +57,7 @@ internal sealed partial class ReceiptTransaction(IDbContextTransaction transacti
 
             // If the same request is in progress elsewhere, this waits until that transaction has ended.
             var isNew = await ExplainAsync(() => receipts.LockOrAddAsync(id)).ConfigureAwait(false);
-            return await use(new ReceiptTransaction(transaction, receipts, isNew)).ConfigureAwait(false);
+            return await use(new ReceiptTransaction(transaction, receipts, id, isNew, cancellationToken)).ConfigureAwait(false);
         }
         finally
         {
@@ -120,32 +115,6 @@ internal sealed partial class ReceiptTransaction(IDbContextTransaction transacti
         {
             LogSweepFailed(context.GetService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Receipts"), exception);
         }
-    }
-
-    private static void RequireIdle(DbContext context)
-    {
-        ArgumentNullException.ThrowIfNull(context);
-        if (context.Database.CurrentTransaction is not null || System.Transactions.Transaction.Current is not null)
-        {
-            throw new InvalidOperationException("ExecuteOnceAsync begins its own transaction. Call it outside of any other.");
-        }
-
-        if (context.ChangeTracker.HasChanges())
-        {
-            throw new InvalidOperationException("The context has unsaved changes. Make them inside the work of ExecuteOnceAsync.");
-        }
-    }
-
-    private static void RequireFirst(HashSet<string> databases, string address)
-    {
-        lock (databases)
-        {
-            if (databases.Add(address)) return;
-        }
-
-        throw new InvalidOperationException(
-            "ExecuteOnceAsync was already called for this request and database. The second call would be taken for a repeat. "
-            + "Make all changes in one call.");
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Expired rows of actors_receipts were not deleted. The request continues.")]

@@ -12,9 +12,8 @@ namespace Actors.EntityFrameworkCore;
 
 /// <summary>Commits the changes of a step or an undo with its receipt, by the rules of <see cref="SagaStep"/>.</summary>
 internal sealed class StepReceipts(
-    DbContext context, StepInvocation invocation, ReceiptTransaction locked, CancellationToken cancellationToken)
+    DbContext context, StepInvocation invocation, ILockedReceipts locked, CancellationToken cancellationToken)
 {
-    private const string BeforeWork = "actors_before_work";
     private const string NoResult = "null";
 
     private static readonly ConcurrentDictionary<Type, string?> Faults = [];
@@ -23,7 +22,7 @@ internal sealed class StepReceipts(
         DbContext context, StepInvocation invocation, Func<Task<TResult>> work, CancellationToken cancellationToken)
     {
         if (Faults.GetOrAdd(typeof(TResult), ExplainLoss) is { } loss) throw new InvalidOperationException(loss);
-        return ReceiptTransaction.RunAsync(
+        return ReceiptAttempt.RunAsync(
             context,
             invocation,
             invocation.IdempotencyKey,
@@ -57,13 +56,13 @@ internal sealed class StepReceipts(
 
         // The first attempt gets what a repeat would get.
         var stored = Read<TResult>(json);
-        await CommitAsync(RecordedResponse.OfJson(200, json)).ConfigureAwait(false);
+        await locked.CommitAsync(RecordedResponse.OfJson(200, json)).ConfigureAwait(false);
         return stored;
     }
 
     private async Task<TResult> ReplayAsync<TResult>()
     {
-        var first = await locked.Receipts.ReadResponseAsync(invocation.IdempotencyKey).ConfigureAwait(false);
+        var first = await locked.ReadResponseAsync().ConfigureAwait(false);
         var text = Encoding.UTF8.GetString(first.Body);
         if (first.IsSuccess) return Read<TResult>(text);
 
@@ -75,7 +74,7 @@ internal sealed class StepReceipts(
     {
         if (!invocation.IsRefusalFinal) return await SaveAsync(work).ConfigureAwait(false);
 
-        await locked.Transaction.CreateSavepointAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
+        await locked.BeginWorkAsync().ConfigureAwait(false);
         try
         {
             return await SaveAsync(work).ConfigureAwait(false);
@@ -83,18 +82,16 @@ internal sealed class StepReceipts(
         catch (StepRefusedException refusal)
         {
             // No undo follows, so only this receipt stops an attempt that arrives late.
-            await locked.Transaction.RollbackToSavepointAsync(BeforeWork, cancellationToken).ConfigureAwait(false);
+            await locked.DropWorkAsync().ConfigureAwait(false);
             var problem = JsonSerializer.Serialize(new Problem(refusal.Code, refusal.Message), JsonSerializerOptions.Web);
-            await CommitAsync(RecordedResponse.OfJson(409, problem)).ConfigureAwait(false);
+            await locked.CommitAsync(RecordedResponse.OfJson(409, problem)).ConfigureAwait(false);
             throw;
         }
     }
 
     private async Task<TResult> UndoAsync<TResult>(string stepId, Func<Task<TResult>> work)
     {
-        // This waits for an attempt of the step that is in progress.
-        await locked.Receipts.LockOrAddAsync(stepId).ConfigureAwait(false);
-        var step = await locked.Receipts.ReadOutcomeAsync(stepId).ConfigureAwait(false);
+        var step = await locked.LockStepAsync(stepId).ConfigureAwait(false);
 
         // The step may have had effects outside of this database, or may keep no receipts at all. So the saga decides it by a repeat.
         if (invocation.IsInDoubt && step == StepOutcome.Barred)
@@ -105,7 +102,7 @@ internal sealed class StepReceipts(
         if (!step.NeedsUndo(invocation.IsInDoubt)) return default!;
 
         var result = await SaveAsync(work).ConfigureAwait(false);
-        await locked.Receipts.MarkUndoneAsync(stepId).ConfigureAwait(false);
+        await locked.MarkUndoneAsync(stepId).ConfigureAwait(false);
         return result;
     }
 
@@ -114,12 +111,6 @@ internal sealed class StepReceipts(
         var result = await work().ConfigureAwait(false);
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
         return result;
-    }
-
-    private async Task CommitAsync(RecordedResponse response)
-    {
-        await locked.Receipts.StoreAsync(invocation.IdempotencyKey, response).ConfigureAwait(false);
-        await locked.Transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private sealed record Problem(string Code, string Detail);
