@@ -37,15 +37,14 @@ internal sealed class OutboxInstruments
         if (!ActivityContext.TryParse(message.TraceParent, traceState: null, isRemote: true, out var parent)) return null;
         return Source.StartActivity("outbox deliver", ActivityKind.Producer, parent)
             ?.SetTag("actors.outbox.target", message.Target)
+            .SetTag("messaging.system", "actors")
             .SetTag("messaging.message.id", message.Id.ToString());
     }
 
     /// <summary>
     /// Gives the relay's queries a parent that is not sampled. Otherwise a traced database driver starts a trace for each.
     /// </summary>
-    internal static Activity? HideQueries() => Source.HasListeners()
-        ? new Activity("outbox query").SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom()).Start()
-        : null;
+    internal static Activity? HideQueries() => Source.HasListeners() ? HiddenQueries.Start() : null;
 
     internal void Count(string outcome) => _messages.Add(1, _context, new("outcome", outcome));
 
