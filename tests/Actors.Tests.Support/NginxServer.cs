@@ -7,7 +7,7 @@ public sealed class NginxServer : ServerProcess
 {
     private readonly string _program;
 
-    private NginxServer(string program, IEnumerable<int> frontPorts) : base("nginx")
+    private NginxServer(string program, IEnumerable<int> frontPorts, string site) : base("nginx")
     {
         _program = program;
         var servers = string.Concat(frontPorts.Select(port => $"server 127.0.0.1:{port} max_fails=1 fail_timeout=2s;\n"));
@@ -28,7 +28,7 @@ public sealed class NginxServer : ServerProcess
             scgi_temp_path {{Folder}}/scgi;
             upstream actors { least_conn;
             {{servers}}keepalive 64; keepalive_timeout 3s; }
-            {{File.ReadAllText(FindConfiguration()).Replace("ACTORS_LISTEN", $"127.0.0.1:{Port}", StringComparison.Ordinal)}}
+            {{site.Replace("ACTORS_LISTEN", $"127.0.0.1:{Port}", StringComparison.Ordinal)}}
             }
             """);
         Http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{Port}"), Timeout = TimeSpan.FromSeconds(100) };
@@ -44,10 +44,17 @@ public sealed class NginxServer : ServerProcess
     public IReadOnlyList<string> SentOn => [.. File.ReadLines(Path.Combine(Folder, "access.log")).Where(line => line.Contains(", ", StringComparison.Ordinal))];
 
     /// <summary>Starts one; null when the program is missing (say <see cref="ServerBinaries.NginxMissing"/> and skip).</summary>
-    public static async Task<NginxServer?> TryStartAsync(IEnumerable<int> frontPorts, CancellationToken cancellationToken)
+    public static Task<NginxServer?> TryStartAsync(IEnumerable<int> frontPorts, CancellationToken cancellationToken)
+        => TryStartAsync(frontPorts, File.ReadAllText(FindConfiguration()), cancellationToken);
+
+    /// <summary>Starts one that has nothing but <c>proxy_pass</c>, and so the defaults of nginx.</summary>
+    public static Task<NginxServer?> TryStartPlainAsync(int port, CancellationToken cancellationToken) => TryStartAsync(
+        [port], $$"""server { listen ACTORS_LISTEN; location / { proxy_pass http://127.0.0.1:{{port}}; } }""", cancellationToken);
+
+    private static async Task<NginxServer?> TryStartAsync(IEnumerable<int> frontPorts, string site, CancellationToken cancellationToken)
     {
         if (ServerBinaries.FindNginx() is not { } program) return null;
-        var server = new NginxServer(program, frontPorts);
+        var server = new NginxServer(program, frontPorts, site);
         try
         {
             await server.StartAsync(cancellationToken);

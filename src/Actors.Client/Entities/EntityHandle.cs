@@ -66,8 +66,7 @@ public sealed class EntityHandle<TEntity> : IEntityHandle<TEntity>
     Task<EntityDescription?> IEntityHandle<TEntity>.ReadTextAsync(ReadOptions? options, CancellationToken cancellationToken)
         => _entities.ReadAsync(TypeName, Id, options, cancellationToken);
 
-    IAsyncEnumerable<EntityDescription?> IEntityHandle<TEntity>.ObserveTextAsync(CancellationToken cancellationToken)
-        => _entities.ObserveAsync(TypeName, Id, cancellationToken);
+    (EntityClient Entities, string Type, string Id) IEntityHandle<TEntity>.ObservedAddress => (_entities, TypeName, Id);
 }
 
 /// <summary>
@@ -83,7 +82,7 @@ public interface IEntityHandle<out TEntity>
     internal Task<EntityDescription?> ReadTextAsync(ReadOptions? options, CancellationToken cancellationToken)
         => DescribeAsync(cancellationToken);
 
-    internal IAsyncEnumerable<EntityDescription?> ObserveTextAsync(CancellationToken cancellationToken)
+    internal (EntityClient Entities, string Type, string Id) ObservedAddress
         => throw new NotSupportedException("Only a handle from ActorsClient.Entities.Get can be observed. In tests, use ActorsTestHost.");
 }
 

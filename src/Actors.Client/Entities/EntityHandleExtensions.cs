@@ -61,6 +61,7 @@ public static class EntityHandleExtensions
         where TState : class, new()
     {
         ArgumentNullException.ThrowIfNull(entity);
-        return entity.ObserveTextAsync(cancellationToken).Select(found => found?.As<TState>());
+        var (entities, type, id) = entity.ObservedAddress;
+        return entities.ObserveAsync(type, id, cancellationToken).Select(found => found?.As<TState>());
     }
 }

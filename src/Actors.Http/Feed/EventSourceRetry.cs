@@ -6,13 +6,19 @@ namespace Actors.Feed;
 /// <summary>Answers a passing fault so that an EventSource reconnects. Any status but 200 would end it permanently.</summary>
 internal static class EventSourceRetry
 {
-    private const string ContentType = "text/event-stream";
+    internal const string ContentType = "text/event-stream";
+
     private const int DelayMillisecondsMin = 1000;
     private const int DelayMillisecondsMax = 3000;
 
+    private static readonly object Allowed = new();
+
+    /// <summary>Marks a request for a stream that is not one of the API.</summary>
+    internal static void Allow(HttpContext context) => context.Items[Allowed] = null;
+
     /// <summary>An EventSource bypasses caches. Other readers, such as the command line, can read a problem and need it.</summary>
     internal static bool IsNeeded(HttpContext context)
-        => context.GetEndpoint()?.Metadata.Contains(RequestLoad.Streams) is true
+        => (RequestLoad.IsStream(context) || context.Items.ContainsKey(Allowed))
             && context.Request.Headers.Accept == ContentType
             && context.Request.GetTypedHeaders().CacheControl is { NoCache: true };
 

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Actors.Requests;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Actors.Feed;
 
@@ -22,6 +23,9 @@ internal sealed class EventStream<T>(IAsyncEnumerable<SseItem<T?>> events) : IRe
 
         // nginx and others would buffer the first few kilobytes.
         response.Headers["X-Accel-Buffering"] = "no";
+
+        // So would IIS, and the middleware that compresses responses.
+        httpContext.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         await response.Body.FlushAsync(httpContext.RequestAborted).ConfigureAwait(false);
         if (HttpMethods.IsHead(httpContext.Request.Method)) return;
         var json = JsonReplies.For(httpContext);
@@ -33,9 +37,16 @@ internal sealed class EventStream<T>(IAsyncEnumerable<SseItem<T?>> events) : IRe
         }
     }
 
-    // A converter of the application can write line breaks between the tokens of a state. They would end the event.
     private static void WriteEvent(IBufferWriter<byte> writer, string type, T data, JsonSerializerOptions json)
-        => Write(writer, $"event: {type}\ndata: {JsonSerializer.Serialize(data, json).Replace('\r', ' ').Replace('\n', ' ')}\n");
+        => Write(writer, $"event: {type}\ndata: {TextOf(data, json)}\n");
+
+    /// <summary>A line break would end the event. A converter of the application can write one between the tokens of a state.</summary>
+    private static string TextOf(T data, JsonSerializerOptions json) => data is EventText own
+        ? string.Join("\ndata: ", own.Text.Split(["\r\n", "\r", "\n"], StringSplitOptions.None))
+        : JsonSerializer.Serialize(data, json).Replace('\r', ' ').Replace('\n', ' ');
 
     private static void Write(IBufferWriter<byte> writer, string text) => Encoding.UTF8.GetBytes(text, writer);
 }
+
+/// <summary>The data of an event, which is sent as it is.</summary>
+internal sealed record EventText(string Text);

@@ -21,6 +21,9 @@ internal sealed class RecordStream<T>(HttpContext http, string eventType, Func<T
 
     private readonly TimeProvider _time = http.RequestServices.GetRequiredService<TimeProvider>();
 
+    /// <summary>Returns the data of an ordinary event for a record that does not exist. Without it, the event is <c>absent</c>.</summary>
+    internal Func<object>? BodyOfAbsent { get; init; }
+
     /// <summary>Reads the record before the stream begins, so that a refusal gets its status and not a broken stream.</summary>
     internal async Task<IResult> OpenAsync(Observer<T> observer)
     {
@@ -79,9 +82,12 @@ internal sealed class RecordStream<T>(HttpContext http, string eventType, Func<T
     /// <summary>An EventSource shows neither the status nor the body of a refusal, so its page needs it as an event.</summary>
     private Step ProblemOf(ActorsException exception) => new("problem", Problems.BodyOf(http, exception.Refusal), IsLast: true);
 
-    private Step StepOf(Observation<T> observation) => observation.Value is { } value
-        ? new Step(eventType, bodyOf(value), observation.IsLast)
-        : new Step("absent", new AbsentBody(), IsLast: false);
+    private Step StepOf(Observation<T> observation)
+    {
+        if (observation.Value is { } value) return new Step(eventType, bodyOf(value), observation.IsLast);
+        if (BodyOfAbsent is not null) return new Step(eventType, BodyOfAbsent(), IsLast: false);
+        return new Step("absent", new AbsentBody(), IsLast: false);
+    }
 
     /// <summary>An event. Without data, it only repeats the id.</summary>
     private readonly record struct Step(string? Type, object? Data, bool IsLast);

@@ -43,7 +43,7 @@ public sealed class ActorsHttpOptions
 
     /// <summary>
     /// The most concurrent requests that wait: long polls (<c>Prefer: wait=N</c>) and event streams. More are refused in the same way.
-    /// 2 to 100,000. Default: 5,000.
+    /// It is lowered if the process's limit of open files requires that. 2 to 100,000. Default: 5,000.
     /// </summary>
     public int WaitsMax { get; set; } = 5000;
 
@@ -74,10 +74,9 @@ internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, M
         check.Require(nameof(options.Urls), options.Urls, urls.Length > 0, "Use one or more addresses, separated by ';'.");
         foreach (var url in urls) CheckAddress(check, nameof(options.Urls), url, options);
 
-        all.AddResult(check
+        all.AddResult(CheckWaits(check, options)
             .Range(nameof(options.DrainSeconds), options.DrainSeconds ?? 0, 0, 60)
             .Range(nameof(options.RequestsMax), options.RequestsMax, 2, 100_000)
-            .Range(nameof(options.WaitsMax), options.WaitsMax, 2, 100_000)
             .Range(nameof(options.BodyBytesMax), options.BodyBytesMax, 2L * 1024 * 1024, 64L * 1024 * 1024 * 1024)
             .Result());
 
@@ -91,6 +90,9 @@ internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, M
         all.AddResult(server.Result());
         return all.Build();
     }
+
+    internal static SettingsCheck CheckWaits(SettingsCheck check, ActorsHttpOptions options)
+        => check.Range(nameof(options.WaitsMax), options.WaitsMax, 2, 100_000);
 
     private void CheckAddress(SettingsCheck check, string key, string url, ActorsHttpOptions options)
     {

@@ -26,7 +26,7 @@ internal sealed class GatedTransport(IOptions<SocketTransportOptions> options, I
     internal static void AddTo(IServiceCollection services)
     {
         services.AddSingleton(CreateGate);
-        services.AddSingleton<IStartupFilter>(provider => new KeptConnections(provider.GetRequiredService<ConnectionGate>().KeptMax));
+        services.AddSingleton<IStartupFilter>(provider => KeepThrough(provider.GetRequiredService<ConnectionGate>()));
         services.Configure<SocketTransportOptions>(sockets => sockets.Backlog = Math.Max(sockets.Backlog, Backlog));
 
         // In place, because Kestrel prefers later transports, and LoopbackOnly must be asked first.
@@ -36,6 +36,8 @@ internal sealed class GatedTransport(IOptions<SocketTransportOptions> options, I
             services[index] = ServiceDescriptor.Singleton<IConnectionListenerFactory, GatedTransport>();
         }
     }
+
+    private static KeptConnections KeepThrough(ConnectionGate gate) => new(gate.KeptMax, gate);
 
     private static ConnectionGate CreateGate(IServiceProvider services)
     {

@@ -20,8 +20,10 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
         if (drain.IsStopping) ConnectionGate.CloseAfterResponse(context);
 
         var load = RequestLoad.Of(context);
-        if ((CheckCalls(context) ?? gate.TryEnter(load)) is { } full)
+        if ((CheckCalls(context) ?? CheckConnection(context) ?? gate.TryEnter(load)) is { } full)
         {
+            // Otherwise each refused browser would keep a connection.
+            if (RequestLoad.IsStream(context)) ConnectionGate.CloseAfterResponse(context);
             await Problems.WriteAsync(context, full).ConfigureAwait(false);
             return;
         }
@@ -49,6 +51,9 @@ internal sealed class AdmissionMiddleware(RequestDelegate next, RequestGate gate
             gate.Leave(allowance?.Load ?? load);
         }
     }
+
+    private static Refusal? CheckConnection(HttpContext context)
+        => RequestLoad.IsStream(context) ? KeptConnections.RefuseStream(context) : null;
 
     /// <summary>The client would refuse the request too, but only after its body has taken processor time from admitted work.</summary>
     private static Refusal? CheckCalls(HttpContext context)

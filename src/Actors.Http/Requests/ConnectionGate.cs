@@ -27,6 +27,9 @@ internal sealed partial class ConnectionGate(int max, ILogger<ConnectionGate> lo
 
     internal int KeptMax => max / 4 * 3;
 
+    /// <summary>Whether only the places that are reserved for short requests are left.</summary>
+    internal bool IsCrowded => _places.CurrentCount < ReserveOf(max);
+
     /// <summary>Returns the length of the thread pool's queue.</summary>
     internal Func<long> CountPendingWork { get; init; } = static () => ThreadPool.PendingWorkItemCount;
 
@@ -35,6 +38,13 @@ internal sealed partial class ConnectionGate(int max, ILogger<ConnectionGate> lo
     {
         var reserved = Math.Max(openFilesMax / 4, ReservedFilesMin);
         return (int)Math.Clamp(openFilesMax - reserved, Least, http.RequestsMax + http.WaitsMax + Spare);
+    }
+
+    /// <summary>Lowers the limit of waits to what the open files allow. That also protects a server that has no gate.</summary>
+    internal static int WaitsMaxOf(ActorsHttpOptions http, long openFilesMax)
+    {
+        var connections = MaxOf(http, openFilesMax);
+        return Math.Min(http.WaitsMax, connections - ReserveOf(connections));
     }
 
     /// <summary>HTTP/2 has no such header, and its callers share a connection.</summary>
@@ -59,6 +69,8 @@ internal sealed partial class ConnectionGate(int max, ILogger<ConnectionGate> lo
     }
 
     internal void Leave() => _places.Release();
+
+    private static int ReserveOf(int connections) => Math.Min(connections / 8, Spare / 2);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

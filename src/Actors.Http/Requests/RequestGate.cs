@@ -9,11 +9,11 @@ namespace Actors.Requests;
 /// front of an overloaded process only delays every response. Essential requests are counted apart, so that others cannot keep a lease
 /// from being renewed.
 /// </summary>
-internal sealed class RequestGate(IOptions<ActorsHttpOptions> options)
+internal sealed class RequestGate(IOptions<ActorsHttpOptions> options, long? openFilesMax = null)
 {
     private readonly Room _requests = new(options.Value.RequestsMax);
     private readonly Room _essential = new(options.Value.RequestsMax);
-    private readonly Room _waits = new(options.Value.WaitsMax);
+    private readonly Room _waits = new(ConnectionGate.WaitsMaxOf(options.Value, openFilesMax ?? OpenFiles.ReadMax()));
     private readonly long _bytesMax = options.Value.BodyBytesMax;
     private long _bytes;
     private long _essentialBytes;

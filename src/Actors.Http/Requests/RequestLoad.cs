@@ -28,12 +28,14 @@ internal readonly record struct RequestLoad(bool Waits, string Key, long BodyByt
 
     internal static bool IsNewWork(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<NewWorkMark>() is not null;
 
+    internal static bool IsStream(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<StreamMark>() is not null;
+
     internal static RequestLoad Of(HttpContext context)
     {
         var request = context.Request;
         var hasBody = context.Features.Get<IHttpRequestBodyDetectionFeature>() is not { CanHaveBody: false };
         return new RequestLoad(
-            RequestHeaders.Waits(request) || context.GetEndpoint()?.Metadata.GetMetadata<StreamMark>() is not null,
+            RequestHeaders.Waits(request) || IsStream(context),
             KeyOf(request.Path.Value ?? ""),
             hasBody ? Math.Min(request.ContentLength ?? UnknownBytes, JsonBody.BytesMax) : 0,
             Caller.Of(context) is var caller && caller != Caller.Anyone ? caller.Name : null)

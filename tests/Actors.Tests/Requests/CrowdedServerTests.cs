@@ -1,0 +1,122 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Actors.Hosting;
+using Actors.Requests;
+using Actors.Tests.Support;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Tests.Requests;
+
+/// <summary>Streams and WebSockets leave connections for commands and health checks.</summary>
+public sealed class CrowdedServerTests : IAsyncDisposable
+{
+    private const int Places = 16;
+
+    private const string Upgrade =
+        "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n";
+
+    private readonly List<IDisposable> _callers = [];
+    private WebApplication? _app;
+
+    private Uri Address => new(_app!.Urls.Single());
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var caller in _callers) caller.Dispose();
+        if (_app is not null) await _app.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData("HTTP/1.1", "Accept: text/event-stream\r\n")]
+    [InlineData("HTTP/1.0", "Accept: text/event-stream\r\n")]
+    [InlineData("HTTP/1.1", Upgrade)]
+    public async Task Excess_streams_get_503_and_a_health_check_is_answered(string protocol, string headers)
+    {
+        await StartAsync(HttpProtocols.Http1);
+        List<int> statuses = [];
+
+        for (var count = 0; count < Places; count++) statuses.Add(await SendAsync($"GET /stream {protocol}", headers));
+
+        Assert.All(statuses[..(Places * 3 / 4)], status => Assert.NotEqual(503, status));
+        Assert.Equal(503, statuses[^1]);
+        for (var count = 0; count < Places; count++) Assert.Equal(200, await SendAsync("GET /health HTTP/1.1", ""));
+    }
+
+    [Fact]
+    public async Task Browsers_with_HTTP_2_leave_room_too()
+    {
+        await StartAsync(HttpProtocols.Http2);
+        var last = HttpStatusCode.OK;
+
+        for (var count = 0; count < Places; count++) last = await SendOverHttp2Async("/stream", "text/event-stream");
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, last);
+        for (var count = 0; count < Places; count++) Assert.Equal(HttpStatusCode.OK, await SendOverHttp2Async("/health", "*/*"));
+    }
+
+    [Theory]
+    [InlineData(4096, 5000, 2688)]
+    [InlineData(524_288, 5000, 5000)]
+    [InlineData(524_288, 100_000, 100_000)]
+    public void Waits_stay_below_the_limit_of_open_files(long openFiles, int waitsMax, int admitted)
+    {
+        var gate = new RequestGate(Options.Create(new ActorsHttpOptions { WaitsMax = waitsMax }), openFiles);
+
+        var count = Enumerable.Range(0, waitsMax).Count(key => gate.TryEnter(new RequestLoad(Waits: true, $"{key}", 0)) is null);
+
+        Assert.Equal(admitted, count);
+    }
+
+    private static async Task StreamAsync(HttpContext context)
+    {
+        using var socket = context.WebSockets.IsWebSocketRequest ? await context.WebSockets.AcceptWebSocketAsync() : null;
+        if (socket is null) await context.Response.Body.FlushAsync(context.RequestAborted);
+        await Task.Delay(Timeout.Infinite, context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task StartAsync(HttpProtocols protocols)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0, at => at.Protocols = protocols));
+        GatedTransport.AddTo(builder.Services);
+        builder.Services.AddSingleton(new ConnectionGate(Places, NullLogger<ConnectionGate>.Instance));
+        _app = builder.Build();
+        _app.UseWebSockets().Run(context => context.Request.Path == "/stream" ? StreamAsync(context) : Task.CompletedTask);
+        await _app.StartAsync(Cancel);
+    }
+
+    /// <summary>Uses a connection of its own, and leaves it open.</summary>
+    private async Task<int> SendAsync(string line, string headers)
+    {
+        var caller = new TcpClient();
+        _callers.Add(caller);
+        await caller.ConnectAsync(IPAddress.Loopback, Address.Port, Cancel);
+        await caller.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{line}\r\nHost: localhost\r\n{headers}\r\n"), Cancel);
+        using var reader = new StreamReader(caller.GetStream(), leaveOpen: true);
+        var status = await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Eventually.DefaultTimeout, Cancel);
+        return int.Parse(status!.Split(' ')[1], System.Globalization.CultureInfo.InvariantCulture);
+    }
+
+    /// <inheritdoc cref="SendAsync"/>
+    private async Task<HttpStatusCode> SendOverHttp2Async(string path, string accept)
+    {
+        var caller = new HttpClient
+        {
+            Timeout = Eventually.DefaultTimeout,
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            DefaultRequestHeaders = { { "Accept", accept } },
+        };
+        var response = await caller.GetAsync(new Uri(Address, path), HttpCompletionOption.ResponseHeadersRead, Cancel);
+        _callers.AddRange([response, caller]);
+        return response.StatusCode;
+    }
+}
