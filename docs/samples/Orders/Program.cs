@@ -36,8 +36,8 @@ app.MapDelete("/orders/{id}", async (string id, OrdersDb db) =>
     return Results.Accepted();
 });
 
-app.MapGet("/orders/{id}/status", (string id, ActorsClient actors, CancellationToken cancel)
-    => TypedResults.ServerSentEvents(actors.Sagas.Get<Fulfil>(id).ObserveAsync(cancel).Select(saga => $"{saga.Status}")));
+app.MapGet("/orders/{id}/status", (string id, ActorsClient actors)
+    => actors.Sagas.Get<Fulfil>(id).ToServerSentEvents(saga => $"{saga.Status}"));
 
 // An application puts these behind its login for operators.
 var failed = app.MapGroup("/outbox/failed");
