@@ -45,7 +45,7 @@ internal static class OutboxColumns
         }
     }
 
-    /// <summary>Refuses columns that code after <c>AddActorsOutbox</c> has changed so that SQL Server would store '?' for a character.</summary>
+    /// <summary>Code after <c>AddActorsOutbox</c> can change a column so that SQL Server would store '?' for a character.</summary>
     /// <exception cref="ActorsSetupException">A column would lose text.</exception>
     internal static void RequireFit(DbContext context)
     {
