@@ -43,6 +43,7 @@ internal static class DoctorCommand
                         $"If that is not meant to go on: {Shell.Command("actors subscription pause", $"{name}")}");
                 }
 
+                await ExamineOutboxesAsync(api, AddRow, cancellationToken).ConfigureAwait(false);
                 foreach (var finding in await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false))
                 {
                     Add(finding.IsGood, finding.Text, finding.Advice);
@@ -126,6 +127,21 @@ internal static class DoctorCommand
         }
 
         return overview;
+    }
+
+    private static async Task ExamineOutboxesAsync(
+        ApiClient api, Action<string, string, string?> addRow, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var findings = await OutboxHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false);
+            foreach (var finding in findings) addRow("problem", finding.Text, finding.Advice);
+        }
+        catch (ApiException fault)
+        {
+            // Silos of the previous release cannot answer, which is no problem during an upgrade.
+            addRow("warning", $"The outboxes of applications were not checked. {fault.Message}", null);
+        }
     }
 
     private static async Task ExamineStoreAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)

@@ -30,6 +30,7 @@ internal static class Root
         }
 
         root.Add(EventCommand.Create(global));
+        root.Add(OutboxCommand.Create(global));
         root.Add(StoreCommand.Create(global));
         root.Add(DevCommand.Create());
         root.Add(DoctorCommand.Create(global));

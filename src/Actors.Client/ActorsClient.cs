@@ -37,6 +37,7 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
         Events = new EventFeed(calls);
         Leaders = new Leaders.LeaderClient(held, time);
         Locks = new Locks.LockClient(held, time, _session);
+        Outboxes = new Outboxes.OutboxClient(calls);
         RateLimits = new RateLimits.RateLimitClient(calls, time);
         Sagas = new Sagas.SagaClient(calls, time);
         Schedules = new Schedules.ScheduleClient(calls);
@@ -69,6 +70,9 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
 
     /// <summary>Subscriptions, which carry events on.</summary>
     public Subscriptions.SubscriptionClient Subscriptions { get; }
+
+    /// <summary>The failed messages in the outboxes of applications.</summary>
+    internal Outboxes.OutboxClient Outboxes { get; }
 
     /// <summary>Returns the cluster as one of its silos sees it. Fails if the storage of that silo does not respond.</summary>
     public Task<ClusterDescription> DescribeClusterAsync(CancellationToken cancellationToken = default)

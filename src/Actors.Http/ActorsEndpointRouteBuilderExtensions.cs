@@ -9,6 +9,7 @@ using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
 using Actors.OpenApi;
+using Actors.Outboxes;
 using Actors.Overview;
 using Actors.RateLimits;
 using Actors.Requests;
@@ -102,6 +103,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         v1.MapFeed();
         essential.MapLeaders();
         essential.MapLocks();
+        essential.MapOutboxes();
         essential.MapOverview();
         essential.MapPartitions();
         v1.MapPurges();

@@ -15,6 +15,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     internal const string Entities = "entities";
     internal const string Groups = "groups";
     internal const string Locks = "locks";
+    internal const string Outboxes = "outboxes";
     internal const string RateLimits = "rate-limits";
     internal const string Roles = "roles";
     internal const string Sagas = "sagas";
@@ -143,6 +144,10 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
         // Its events leave the cluster, or become commands to anything.
         ["PutSubscription"] = One(Right.All, Verb.Write),
+
+        // The list is a part of what needs attention, like the overview. The endpoint checks who may read the errors' texts.
+        ["ListOutboxes"] = One(Cluster, Verb.See),
+        ["ActOnOutboxMessage"] = One(Outboxes, Verb.Operate, "name"),
 
         ["FollowEvents"] = Events,
 

@@ -12,7 +12,7 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
     private static readonly FrozenSet<string> Areas = new[]
     {
         All, Need.Cluster, Need.Entities, Need.Groups, Need.Locks, Need.Roles, Need.Sagas, Need.Schedules, Need.Services, Need.Sessions,
-        Need.Signals, Need.Subscriptions, Need.RateLimits,
+        Need.Signals, Need.Subscriptions, Need.RateLimits, Need.Outboxes,
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>Everything.</summary>

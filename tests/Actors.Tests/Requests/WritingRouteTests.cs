@@ -27,8 +27,8 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
         "SignOut", "Resign", "ReleaseLock", "LeaveGroup", "EndSession", "DeleteSubscription", "DeleteSchedule", "DeleteSagaDefinition",
         "RevokeToken", "DeleteServiceKey", "RemoveDatabase", "GiveUpDatabases", "CancelStorePlan",
 
-        // They name the one lease, term or event that they end.
-        "BreakLock", "RevokeLock", "BreakTerm", "HandOverRole", "AcknowledgeEvents",
+        // They name the one lease, term, event or message that they end.
+        "BreakLock", "RevokeLock", "BreakTerm", "HandOverRole", "AcknowledgeEvents", "ActOnOutboxMessage",
 
         // Events that are not acknowledged are offered again, and a read changes nothing.
         "PullEvents", "ReadBatch",

@@ -1,0 +1,62 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Actors.Cli.Api;
+using Actors.Cli.Output;
+
+namespace Actors.Cli.Nouns;
+
+/// <summary><c>actors outbox</c>. Its list has a row for each message, and must not pass an outbox that does not answer for empty.</summary>
+internal static class OutboxCommand
+{
+    private const string Actions = "POST /outboxes/{OUTBOX}/messages/{ID}/actions";
+
+    private static readonly Part Why = new(Place.Text, "reason", "Why, for the application's log.");
+
+    private static readonly Noun Noun = new(
+        "outbox",
+        "Outboxes: messages that applications have saved with their own rows.",
+        [new("OUTBOX", "name", "/outboxes"), new("ID", "messages.id", "/outboxes")],
+        "outbox id target name attempts error=code detail",
+        new("retry", "Tries a failed message again now. If it fails again, it stays in the list.", $"{Actions}/retry", Why),
+        new("drop", "Deletes a failed message. It is never delivered, unless an attempt is in progress.", $"{Actions}/drop", Why));
+
+    internal static Command Create(GlobalOptions global)
+    {
+        var list = new Command("list", "Lists the failed messages, oldest first.");
+        list.SetAction((parsed, cancellationToken)
+            => ListAsync(global.Client(parsed), new Printer(global.Json(parsed)), cancellationToken));
+        var command = new Command(Noun.Name, Noun.Description) { list };
+        foreach (var verb in Noun.Verbs) command.Add(VerbCommand.Create(global, Noun, verb));
+        return command;
+    }
+
+    private static async Task<int> ListAsync(ApiClient api, Printer printer, CancellationToken cancellationToken)
+    {
+        var answer = await OutboxHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        var outboxes = answer["items"]!.AsArray().OfType<JsonNode>().ToList();
+        var rows = outboxes.SelectMany(RowsOf).ToList();
+        if (printer.Json) printer.Write(answer);
+        else if (rows.Count > 0) printer.WriteRows(rows, Noun.Columns);
+        else if (outboxes.Count == 0) Messages.Write("No outbox has reported a failed message.");
+
+        foreach (var outbox in outboxes)
+        {
+            var (failed, listed) = (outbox["failed"]!.GetValue<long>(), outbox["messages"]!.AsArray().Count);
+            if (!OutboxHealth.IsAnswering(outbox)) Messages.Write($"{OutboxHealth.DescribeSilence(outbox)} {OutboxHealth.SilenceAdvice}");
+            else if (failed > listed) Messages.Write($"The outbox '{outbox["name"]}' has {failed} failed messages. {listed} are listed.");
+        }
+
+        return outboxes.TrueForAll(OutboxHealth.IsAnswering) ? ExitCodes.Done : ExitCodes.Unavailable;
+    }
+
+    private static IEnumerable<JsonNode> RowsOf(JsonNode outbox)
+    {
+        foreach (var message in outbox["messages"]!.AsArray())
+        {
+            var row = message!.DeepClone();
+            row["outbox"] = $"{outbox["name"]}";
+            if ($"{row["name"]}".Length == 0) row["name"] = "(start)";
+            yield return row;
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using Actors.Cli.Api;
+using Actors.Cli.Output;
+using static Actors.Cli.Store.StoreHealth;
+
+namespace Actors.Cli.Nouns;
+
+/// <summary>Finds the failed messages in applications' outboxes.</summary>
+internal static class OutboxHealth
+{
+    internal const string SilenceAdvice = "Start its application. If that runs, see its log, and check its database.";
+
+    internal static async Task<JsonNode> ReadAsync(ApiClient api, CancellationToken cancellationToken)
+        => (await api.SendAsync(new ApiRequest(HttpMethod.Get, "/outboxes"), cancellationToken).ConfigureAwait(false)).With("items");
+
+    internal static async Task<IReadOnlyList<Finding>> ExamineAsync(ApiClient api, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var answer = await ReadAsync(api, cancellationToken).ConfigureAwait(false);
+            return [.. answer["items"]!.AsArray().OfType<JsonNode>().Select(Explain)];
+        }
+        catch (ApiException refusal) when (refusal.Code == "not-found")
+        {
+            // The server is of a release without this list.
+            return [];
+        }
+    }
+
+    internal static bool IsAnswering(JsonNode outbox) => outbox["answering"]!.GetValue<bool>();
+
+    internal static string DescribeSilence(JsonNode outbox)
+        => $"The outbox '{outbox["name"]}' does not answer. "
+            + $"At {outbox["reportedAt"]!.GetValue<DateTimeOffset>():u}, it had failed messages: {outbox["failed"]}.";
+
+    private static Finding Explain(JsonNode outbox)
+    {
+        if (!IsAnswering(outbox)) return new Finding(IsGood: false, DescribeSilence(outbox), SilenceAdvice);
+
+        var oldest = outbox["messages"]![0]!;
+        var text = $"The outbox '{outbox["name"]}' has failed messages: {outbox["failed"]}. "
+            + $"The oldest, to '{oldest["target"]}', has failed with '{oldest["code"]}'. {oldest["detail"]}";
+        var retry = Shell.Command("actors outbox retry", $"{outbox["name"]}", $"{oldest["id"]}");
+        var advice = $"See all with 'actors outbox list'. Give one up with 'drop', or fix the cause, then: {retry}";
+        return new Finding(IsGood: false, text.TrimEnd(), advice);
+    }
+}

@@ -1,0 +1,79 @@
+using Actors.Records;
+using Actors.Requests;
+using Actors.Security;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Actors.Outboxes;
+
+/// <summary>The failed messages of applications' outboxes over HTTP.</summary>
+internal static class OutboxEndpoints
+{
+    internal static void MapOutboxes(this IEndpointRouteBuilder v1)
+    {
+        var outboxes = v1.MapGroup("/outboxes").WithTags("Outboxes");
+        outboxes.MapGet("", ListAsync).WithName("ListOutboxes")
+            .WithSummary("Lists the outboxes of applications that have failed messages, each with its 100 oldest ones.");
+        outboxes.MapPost("/{name}/messages/{id}/actions/{verb}", ActAsync).WithName("ActOnOutboxMessage")
+            .WithSummary("Tries a failed message again now ('retry'), or deletes it ('drop').")
+            .ProducesProblems(ActorsErrorCode.NotFound);
+    }
+
+    private static async Task<Ok<OutboxListBody>> ListAsync(HttpContext http, ActorsClient actors)
+    {
+        var outboxes = await actors.Outboxes.ListAsync(http.RequestAborted).ConfigureAwait(false);
+        return TypedResults.Ok(new OutboxListBody([.. outboxes.Select(outbox => Of(outbox, Caller.Of(http)))]));
+    }
+
+    private static async Task<NoContent> ActAsync(
+        ActorsClient actors, string name, string id, string verb, OptionalBody<OutboxActionBody> body, CancellationToken cancellationToken)
+    {
+        var known = WireWords.Read<OutboxVerb>(verb) ?? throw new RefusedException(
+            new Refusal(ActorsErrorCode.NotFound, $"Unknown outbox action '{verb}'. Use {WireWords.Of(typeof(OutboxVerb))}."));
+        if (!Guid.TryParse(id, out var messageId))
+        {
+            throw RequestHeaders.Refuse($"'{id}' is not the id of a message. Use an id that 'actors outbox list' shows.");
+        }
+
+        var action = new ActOnOutbox(name, messageId, known, CalledBy.Current.Name, body.Value?.Reason);
+        await actors.Outboxes.ActAsync(action, cancellationToken).ConfigureAwait(false);
+        return TypedResults.NoContent();
+    }
+
+    private static OutboxBody Of(OutboxDescription outbox, Caller caller)
+    {
+        // The text of an error can quote contents, which the right to see the cluster does not include.
+        var canRead = caller.Can(new Need(Need.Outboxes, Verb.Read, outbox.Name, IsPrefix: false));
+        var messages = outbox.Failures.Oldest.Select(message => new OutboxMessageBody(
+            message.Id, message.Target, message.Name, message.Attempts, message.Code, canRead ? message.Detail : null));
+        return new OutboxBody(outbox.Name, outbox.IsAnswering, outbox.ReportedAt, outbox.Failures.Count, [.. messages]);
+    }
+
+    /// <summary>The outboxes that need attention.</summary>
+    /// <param name="Items">All of them, by name.</param>
+    internal sealed record OutboxListBody(IReadOnlyList<OutboxBody> Items);
+
+    /// <summary>An outbox in an application's own database.</summary>
+    /// <param name="Name">The names of the application and its context, such as 'Orders.OrdersDb'.</param>
+    /// <param name="Answering">False if no process of the application answers or can read the database. 'messages' is then empty.</param>
+    /// <param name="ReportedAt">When a process last reported failed messages.</param>
+    /// <param name="Failed">The number of failed messages. Without an answer, the last known number.</param>
+    /// <param name="Messages">The 100 oldest of them.</param>
+    internal sealed record OutboxBody(
+        string Name, bool Answering, DateTimeOffset ReportedAt, long Failed, IReadOnlyList<OutboxMessageBody> Messages);
+
+    /// <summary>A message whose last attempt has failed.</summary>
+    /// <param name="Id">Identifies it.</param>
+    /// <param name="Target">The saga or entity, such as 'saga/place-order/o-1'.</param>
+    /// <param name="Name">The command or signal. Empty for the start of a saga, and 'cancel' for its cancellation.</param>
+    /// <param name="Attempts">How many attempts have failed.</param>
+    /// <param name="Code">An error code, or the code with which the target has refused it.</param>
+    /// <param name="Detail">What went wrong in the last attempt. Only with the right to read the outbox.</param>
+    internal sealed record OutboxMessageBody(Guid Id, string Target, string Name, int Attempts, string Code, string? Detail);
+
+    /// <summary>What an action on a message needs.</summary>
+    /// <param name="Reason">Why, for the application's log.</param>
+    internal sealed record OutboxActionBody(string? Reason = null);
+}
