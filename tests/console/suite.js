@@ -17,6 +17,8 @@ await import('./pages.js');
 await import('./use.js');
 await import('./timers.js');
 await import('./numbers.js');
+await import('./outboxes.js');
+await import('./windows.js');
 await import('./problems.js');
 await import('./sign-in.js');
 await import('./doubt.js');

@@ -12,12 +12,14 @@ import { useRefusal } from './lib/rights.js';
 import { link, route } from './lib/route.js';
 import { switchTheme, theme } from './lib/theme.js';
 import { Time } from './lib/time.js';
+import { turn } from './lib/turn.js';
 import { html, render, useEffect, useRef } from './lib/ui.js';
 import { Cluster } from './pages/cluster.js';
 import { Entities } from './pages/entities.js';
 import { Events } from './pages/events.js';
 import { Leaders } from './pages/leaders.js';
 import { Locks } from './pages/locks.js';
+import { Outboxes } from './pages/outboxes.js';
 import { Overview } from './pages/overview.js';
 import { Sagas } from './pages/sagas.js';
 import { Schedules } from './pages/schedules.js';
@@ -31,9 +33,10 @@ const pages = {
   schedules: Schedules,
   events: Events,
   cluster: Cluster,
+  outboxes: Outboxes,
 };
 
-/** The right that each page needs, at least for some names. Others are left out of the navigation. */
+/** The pages of the navigation, each with the right that it needs, at least for some names. Without it, the page is left out. */
 const needs = {
   overview: 'cluster:see:*',
   locks: 'locks:see:*',
@@ -70,7 +73,7 @@ function App() {
       <a class="brand" href=${link('overview')}><${Logo} />Actors</a>
       <button class="search-button" type="button" onClick=${() => openDialog.set('search')}>
         <${Icon} name="search" /><span>Search</span><kbd>Ctrl K</kbd></button>
-      <ul>${Object.keys(pages).map(name => html`
+      <ul>${Object.keys(needs).map(name => html`
         <${PageLink} key=${name} name=${name} isCurrent=${name === page} stuck=${name === 'sagas' ? stuck : 0} />`)}</ul>
       <${Connection} />
     </nav>
@@ -96,10 +99,12 @@ const PageLink = ({ name, isCurrent, stuck }) => !useRefusal(needs[name], true) 
 function Connection() {
   const { isConnected, isSignedIn, takesToken, lastResponse } = useObservable(connection);
   const isOpen = useObservable(isLive);
+  const isStreaming = useObservable(turn) === 'stream';
   const name = useData('/v1/cluster', 10).data?.clusterId;
   const caller = useData('/v1/caller', 60).data;
   const otherTheme = useObservable(theme) === 'dark' ? 'Light theme' : 'Dark theme';
-  const state = !isConnected ? 'disconnected' : isOpen ? 'live' : 'connected';
+  const isCurrent = isOpen && isStreaming;
+  const state = !isConnected ? 'disconnected' : isCurrent ? 'live' : 'connected';
   return html`<div class="connection">
     ${!isConnected && html`<p class="warning" role="alert">
       <strong>The server does not respond.</strong> This page shows the state at <${Time} at=${lastResponse} />.</p>`}

@@ -12,6 +12,7 @@ const action = observable(null);
  * @param {string} options.button
  * @param {boolean} [options.isDangerous]
  * @param {'required' | 'optional'} [options.reason] Whether to ask for a reason, which is stored with the action.
+ * @param {string} [options.reasonPlace] Says where the reason goes, if not into the history.
  * @param {unknown} [options.fields] Other fields.
  * @param {(values: any) => Promise<{ problem?: any }>} options.run Gets the values of the fields.
  * @param {string} options.done The message when it has succeeded.
@@ -47,8 +48,8 @@ export function ActionDialog() {
       <div class="explanation">${options.text}</div>
       ${options.fields}
       ${options.reason && html`<label>Reason${options.reason === 'optional' ? ' (optional)' : ''}
-        <input name="reason" required=${options.reason === 'required'} placeholder="Stored in the history"
-          maxlength="500" autocomplete="off" autofocus /></label>`}
+        <input name="reason" required=${options.reason === 'required'}
+          placeholder=${options.reasonPlace ?? 'Stored in the history'} maxlength="500" autocomplete="off" autofocus /></label>`}
       <${Problem} problem=${problem} />
       <footer>
         <button type="button" onClick=${close}>Close</button>

@@ -3,29 +3,44 @@ import { refresh } from './data.js';
 import { readJson } from './json.js';
 import { observable } from './observable.js';
 import { encode, query } from './route.js';
+import { turn } from './turn.js';
 
 // The stream is read with fetch, because an EventSource receives only events whose names it knows, and entities choose their own names.
 
 const recentMax = 400;
 const latest = '-100';
+const delayMax = 8000;
+const pollInterval = 2000;
 
 /** The latest events, newest first. */
 export const recentEvents = observable([]);
 
-/** Whether the event stream is open. */
+/** Whether events can be read. */
 export const isLive = observable(false);
 
 /**
- * Reads events until the signal aborts. After a broken connection, it continues after the last event.
+ * Reads events while the page is visible, until the signal aborts. After a broken connection, it continues after the last event.
  * @param {{ kind?: string, prefix?: string, type?: string, after: string }} filter With '-100' as 'after', it begins with the last 100 events.
  * @param {(events: any[]) => void} onEvents
  * @param {AbortSignal} signal
  * @param {(isOpen: boolean) => void} onState
  */
 export async function followEvents({ after, ...filter }, onEvents, signal, onState) {
-  for (let delay = 500; !signal.aborted; delay = Math.min(delay * 2, 8000)) {
+  let delay = 500;
+  while (!signal.aborted) {
+    const round = new AbortController();
+    const end = () => round.abort();
+    const unsubscribe = turn.subscribe(end);
+    signal.addEventListener('abort', end);
+    await pause(turn.get() === 'none' ? delayMax : await connect(round.signal), round.signal);
+    signal.removeEventListener('abort', end);
+    unsubscribe();
+  }
+
+  /** Reads from one connection, and returns how long to wait before the next. */
+  async function connect(ended) {
     try {
-      const response = await send(`/v1/events${query({ ...filter, after })}`, { signal });
+      const response = await send(`/v1/events${query({ ...filter, after })}`, { signal: ended });
 
       // The server no longer has the event after which to continue.
       if (response.status === 410) after = latest;
@@ -35,36 +50,52 @@ export async function followEvents({ after, ...filter }, onEvents, signal, onSta
       if (response.ok) {
         onState(true);
         delay = 500;
-        await read(response.body.pipeThrough(new TextDecoderStream()).getReader());
+        if (await read(response.body.pipeThrough(new TextDecoderStream()).getReader())) return pollInterval;
       }
     } catch (error) {
-      if (signal.aborted) return;
+      if (ended.aborted) return 0;
       if (!(error instanceof TypeError || error instanceof DOMException)) throw error;
     }
 
     onState(false);
-    await new Promise(resolve => setTimeout(resolve, delay));
+    const wait = delay;
+    delay = Math.min(delay * 2, delayMax);
+    return wait;
   }
 
+  /** Returns true if it has given the connection back, and false if the server has ended the stream. */
   async function read(reader) {
+    const pollEnd = Date.now() + pollInterval;
     for (let rest = ''; ;) {
       const { value, done } = await reader.read();
-      if (done) return;
+      if (done) return false;
       const blocks = (rest + value).split('\n\n');
       rest = blocks.pop();
-      const events = blocks.map(parse).filter(Boolean);
-      if (events.length === 0) continue;
-      after = events.at(-1).id;
-      onEvents(events);
+      const items = blocks.map(parse).filter(item => item.id);
+      const events = items.filter(item => item.data).map(({ id, data }) => ({ ...readJson(data), id }));
+      after = items.at(-1)?.id ?? after;
+      if (events.length > 0) onEvents(events);
+
+      // An id without an event says that there are no more.
+      const hasCaughtUp = items.length > events.length;
+      if (turn.get() === 'poll' && (hasCaughtUp || Date.now() > pollEnd)) {
+        await reader.cancel();
+        return true;
+      }
     }
   }
 }
 
+/** Waits for a time, or until the signal aborts. */
+const pause = (milliseconds, signal) => signal.aborted || new Promise(resolve => {
+  signal.addEventListener('abort', resolve);
+  setTimeout(resolve, milliseconds);
+});
+
 function parse(block) {
   const lines = block.split('\n');
   const field = name => lines.find(line => line.startsWith(name))?.slice(name.length).trim();
-  const data = field('data:');
-  return data && { ...readJson(data), id: field('id:') };
+  return { id: field('id:'), data: field('data:') };
 }
 
 const paths = { lock: '/v1/locks', role: '/v1/roles', saga: '/v1/sagas', session: '/v1/sessions', 'partition-group': '/v1/groups' };
@@ -81,15 +112,7 @@ function onEvents(events) {
   for (const path of new Set(events.map(event => pathOf(event.kind)))) refresh(path);
 }
 
-/** Follows all events while the page is visible, to refresh what it shows. */
+/** Follows all events, to refresh what the page shows. */
 export function start() {
-  let stop = new AbortController();
-  const follow = () => followEvents({ after: recentEvents.get()[0]?.id ?? latest }, onEvents, stop.signal, isOpen => isLive.set(isOpen));
-  follow();
-  document.addEventListener('visibilitychange', () => {
-    stop.abort();
-    if (document.hidden) return;
-    stop = new AbortController();
-    follow();
-  });
+  followEvents({ after: latest }, onEvents, new AbortController().signal, isOpen => isLive.set(isOpen));
 }

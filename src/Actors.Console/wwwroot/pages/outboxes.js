@@ -1,0 +1,73 @@
+import { confirmAction } from '../components/action-dialog.js';
+import { ActionButton, ApiCall } from '../components/controls.js';
+import { Loading, Problem } from '../components/feedback.js';
+import { DetailsTable } from '../components/layout.js';
+import { execute, useData } from '../lib/data.js';
+import { encode } from '../lib/route.js';
+import { Time } from '../lib/time.js';
+import { html } from '../lib/ui.js';
+
+const path = '/v1/outboxes';
+
+export const silenceAdvice = 'Start its application. If that runs, see its log, and check its database.';
+
+/** While messages have failed, each request makes every instance of their application read its database. */
+export const useOutboxes = () => useData(path, 5);
+
+/** The failed messages of all applications. The overview leads here. */
+export function Outboxes() {
+  const { data, problem, isLoading } = useOutboxes();
+  return html`<article class="details outboxes">
+    <header class="details-header"><h1>Failed outbox messages</h1>
+      <p class="sentence">Applications have saved these messages with their own rows, and could not deliver them.</p></header>
+    <${Problem} problem=${problem} />
+    ${isLoading && html`<${Loading} />`}
+    ${data?.items.length === 0 && html`<p class="soft">No outbox has reported a failed message.</p>`}
+    ${data?.items.map(outbox => html`<section class="block" key=${outbox.name}><h2>${outbox.name}</h2>
+      <${outbox.answering ? Messages : Silence} outbox=${outbox} /></section>`)}
+    <${ApiCall} path=${path} />
+  </article>`;
+}
+
+const Silence = ({ outbox: { failed, reportedAt } }) => html`<p class="problem"><strong>The outbox does not answer.</strong>
+  ${' '}At <${Time} at=${reportedAt} />, it had failed messages: ${failed.toLocaleString('en')}. ${silenceAdvice}</p>`;
+
+const Messages = ({ outbox: { name, failed, messages } }) => html`
+  ${failed > messages.length && html`<p class="soft">The oldest ${messages.length} of ${failed.toLocaleString('en')}.</p>`}
+  <${DetailsTable} label=${`Failed messages of ${name}`}>
+    <thead><tr><th>Message</th><th>Error</th><th class="w1 number">Attempts</th><th><span class="hidden">Actions</span></th></tr></thead>
+    <tbody>${messages.map(message => html`<${Message} key=${message.id} outbox=${name} message=${message} />`)}</tbody><//>`;
+
+/** A retry delivers these as new messages, which the checks that have stopped them would otherwise prevent. */
+const retryRisks = new Map([
+  ['message-too-old', 'An earlier attempt may have taken effect. Check the target first, or the message can take effect twice.'],
+  ['target-purged', 'The target was purged. The message can create it again.'],
+]);
+
+function Message({ outbox, message: { id, target, name, attempts, code, detail } }) {
+  const needs = `outboxes:operate:${outbox}`;
+  const subject = name ? `${name} to ${target}` : `the start of ${target}`;
+  const act = (verb, options) => () => confirmAction({
+    ...options,
+    title: `${options.button} ${subject}`,
+    reason: 'optional',
+    reasonPlace: "Written to the application's log",
+    run: ({ reason }) => execute('POST', `${path}/${encode(outbox)}/messages/${id}/actions/${verb}`, { reason: reason || undefined }),
+  });
+  const retry = act('retry', {
+    text: html`<p>${retryRisks.get(code) ?? 'The message is tried again now. If it fails again, it stays in the list.'}</p>`,
+    button: 'Retry',
+    isDangerous: retryRisks.has(code),
+    done: 'The message is retried.',
+  });
+  const drop = act('drop', {
+    text: html`<p>The message is deleted. It is never delivered, unless an attempt is in progress.</p>`,
+    button: 'Drop',
+    isDangerous: true,
+    done: 'The message was dropped.',
+  });
+  return html`<tr><td class="text"><b>${target}</b> ${name || 'start'}</td><td class="text"><b>${code}</b> ${detail}</td>
+    <td class="w1 number">${attempts}</td>
+    <td class="number"><${ActionButton} needs=${needs} onClick=${retry}>Retry…<//>
+      ${' '}<${ActionButton} needs=${needs} class="danger" onClick=${drop}>Drop…<//></td></tr>`;
+}
