@@ -41,7 +41,13 @@ internal static class OutboxHealth
         var text = $"The outbox '{outbox["name"]}' has failed messages: {outbox["failed"]}. "
             + $"The oldest, to '{oldest["target"]}', has failed with '{oldest["code"]}'. {oldest["detail"]}";
         var retry = Shell.Command("actors outbox retry", $"{outbox["name"]}", $"{oldest["id"]}");
-        var advice = $"See all with 'actors outbox list'. Give one up with 'drop', or fix the cause, then: {retry}";
+        var condition = $"{oldest["code"]}" switch
+        {
+            "message-too-old" => "make sure that no earlier attempt has taken effect",
+            "target-purged" => "make sure that the purged target may be created again",
+            _ => "fix the cause",
+        };
+        var advice = $"See all with 'actors outbox list'. Give one up with 'drop', or {condition}, then: {retry}";
         return new Finding(IsGood: false, text.TrimEnd(), advice);
     }
 }
