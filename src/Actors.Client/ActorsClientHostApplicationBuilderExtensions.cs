@@ -46,6 +46,7 @@ public static class ActorsClientHostApplicationBuilderExtensions
         builder.Services.AddActorsClient().AddOrleansLogLevels().BindClusteringOptions(builder.Configuration, ClusteringProvider.Redis, ClusteringProvider.Postgres);
         configure?.Invoke(new ActorsBuilder(builder.Services));
         builder.UseOrleansClient(client => client.UseActorsMembership());
+        OrleansPlace.AddTo(builder.Services);
         return builder;
     }
 }

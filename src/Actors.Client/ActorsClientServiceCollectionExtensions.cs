@@ -31,6 +31,7 @@ public static class ActorsClientServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         services.TryAddSingleton(TimeProvider.System);
         services.AddActorsOptions<ActorsClientOptions, ActorsClientOptionsValidator>("Actors:Client");
+        OrleansPlace.AddTo(services);
         services.TryAddSingleton(CreateCalls);
         services.TryAddSingleton<ActorsClient>();
         services.TryAddSingleton<BackgroundBudget>();
@@ -63,6 +64,8 @@ public static class ActorsClientServiceCollectionExtensions
 
         var calls = ActivatorUtilities.CreateInstance<GrainCalls>(provider);
         calls.Stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
+        var lifetime = provider.GetService<OrleansLifetime>();
+        calls.Lifetime = () => lifetime;
         calls.Logger = provider.GetService<ILogger<ActorsClient>>() ?? calls.Logger;
         return calls;
     }

@@ -11,7 +11,7 @@ namespace Actors.Clustering;
 /// Checks before a silo joins that no other process uses its endpoints. Orleans would share a port that is in use, and declare the older
 /// silo at the same endpoint dead. Two silos with the same settings would keep ending each other.
 /// </summary>
-internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServiceProvider services, TimeProvider time) : LifecycleService
+internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServiceProvider services, TimeProvider time) : StartupStep
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
@@ -20,13 +20,16 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
 
     private static readonly DateTime LongAgo = new(2000, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
-    public override async Task StartingAsync(CancellationToken cancellationToken)
+    protected override async Task PrepareAsync(CancellationToken cancellationToken)
     {
         var (silo, gateway) = (options.Value.SiloListeningEndpoint, options.Value.GatewayListeningEndpoint);
         var advertised = new IPEndPoint(options.Value.AdvertisedIPAddress!, options.Value.SiloPort);
-        await CheckListeningAsync(silo ?? advertised, "Actors:Silo:Port", cancellationToken).ConfigureAwait(false);
-        await CheckListeningAsync(
-            gateway ?? new IPEndPoint(advertised.Address, options.Value.GatewayPort), "Actors:Silo:GatewayPort", cancellationToken).ConfigureAwait(false);
+        gateway ??= new IPEndPoint(advertised.Address, options.Value.GatewayPort);
+
+        // Both at once: Windows does not refuse a closed port within the timeout.
+        await Task.WhenAll(
+            CheckListeningAsync(silo ?? advertised, "Actors:Silo:Port", cancellationToken),
+            CheckListeningAsync(gateway, "Actors:Silo:GatewayPort", cancellationToken)).ConfigureAwait(false);
         if (silo is not null && !silo.Equals(advertised)) await CheckAdvertisedAsync(advertised, cancellationToken).ConfigureAwait(false);
         if (services.GetKeyedService<IMembershipTable>(CallersMembershipTable.Provider) is { } table) await ForgetLaterAsync(table, cancellationToken).ConfigureAwait(false);
     }

@@ -7,9 +7,9 @@ namespace Actors.Clustering;
 
 /// <summary>Prepares PostgreSQL before a silo joins: waits for it, refuses a server that may lose data, and creates the membership table.</summary>
 internal sealed class PostgresStartup(PostgresMembership membership, IOptions<ClusteringOptions> options, TimeProvider time, ILogger<PostgresStartup> logger)
-    : LifecycleService
+    : StartupStep
 {
-    public override Task StartingAsync(CancellationToken cancellationToken)
+    protected override Task PrepareAsync(CancellationToken cancellationToken)
     {
         var rules = new PostgresStartRules("Actors:Clustering", PostgresMembershipSchema.Name, options.Value.StartTimeout, options.Value.AllowUnsafe);
         return new PostgresStart(membership.Source, rules, time, logger).RunAsync(PostgresMembershipSchema.MigrateAsync, cancellationToken);

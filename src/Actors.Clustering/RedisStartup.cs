@@ -6,13 +6,13 @@ using StackExchange.Redis;
 namespace Actors.Clustering;
 
 /// <summary>Prepares Redis before a silo joins: waits for it, and refuses a server that may lose the membership table.</summary>
-internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, TimeProvider time, ILogger<RedisStartup> logger) : LifecycleService
+internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, TimeProvider time, ILogger<RedisStartup> logger) : StartupStep
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private readonly ConfigurationOptions _redis = Configure(options.Value.Redis!);
 
-    public override async Task StartingAsync(CancellationToken cancellationToken)
+    protected override async Task PrepareAsync(CancellationToken cancellationToken)
     {
         var redis = await ConnectAsync(cancellationToken).ConfigureAwait(false);
         await using (redis.ConfigureAwait(false)) await CheckAsync(redis).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Actors.Clustering;
+using Actors.Hosting;
 using Actors.Security;
 using Actors.Telemetry;
 using Microsoft.Extensions.Configuration;
@@ -63,7 +64,7 @@ internal static class SiloMembershipExtensions
     private static ISiloBuilder UseCluster(this ISiloBuilder silo, SiloEndpointOptions endpoints)
     {
         CallersMembershipTable.Add(silo.Services);
-        silo.Services.AddHostedService<MembershipWatch>();
+        if (!BuildTool.IsRunning) silo.Services.AddHostedService<MembershipWatch>();
         silo.Configure<EndpointOptions>(options =>
         {
             options.SiloPort = endpoints.Port ?? 11111;

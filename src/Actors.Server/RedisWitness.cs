@@ -6,14 +6,14 @@ using StackExchange.Redis;
 namespace Actors.Hosting;
 
 /// <summary>Keeps the store's high-water mark beside the membership table. It must start after Redis was checked.</summary>
-internal sealed class RedisWitness(RecordStore store, IOptions<ClusteringOptions> options) : LifecycleService, IStoreWitness, IDisposable
+internal sealed class RedisWitness(RecordStore store, IOptions<ClusteringOptions> options) : StartupStep, IStoreWitness, IDisposable
 {
     private ConnectionMultiplexer? _redis;
 
     // It begins as the key of Orleans' table does, so that an ACL for that prefix covers it.
     private RedisKey Key => $"{options.Value.ServiceId}/members/{options.Value.ClusterId}/store";
 
-    public override async Task StartingAsync(CancellationToken cancellationToken)
+    protected override async Task PrepareAsync(CancellationToken cancellationToken)
     {
         if (options.Value is not { Provider: ClusteringProvider.Redis, Redis: { } address } || store.FirstMember.Server is null) return;
         var settings = RedisAddress.Read(address);

@@ -18,6 +18,7 @@ internal sealed class StreamService(
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (BuildTool.IsRunning) return;
         _isRegistered = await registry.TryRegisterAsync(cancellationToken).ConfigureAwait(false);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Clustering;
+using Actors.Hosting;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Telemetry;
@@ -44,6 +45,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
 
     // The node whose background services are running the current code. Null in the test itself.
     private readonly AsyncLocal<IGrainFactory?> _callingNode = new();
+    private readonly AsyncLocal<OrleansLifetime?> _callingLifetime = new();
     private WebApplication? _node;
     private GrainCalls? _calls;
     private IGrainFactory? _grains;
@@ -194,6 +196,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         _node = builder.Build();
         _node.MapServer();
         _callingNode.Value = Grains;
+        _callingLifetime.Value = Services.GetService<OrleansLifetime>();
         try
         {
             await _node.StartOrDisposeAsync(CancellationToken.None).ConfigureAwait(false);
@@ -217,6 +220,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         _calls ??= new GrainCalls(own, node.GetRequiredService<IOptions<ActorsClientOptions>>(), time)
         {
             Grains = () => _callingNode.Value ?? _grains ?? own,
+            Lifetime = () => _callingLifetime.Value,
         };
         return new ActorsClient(_calls, held, time);
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Hosting;
 using Actors.Records;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -38,6 +39,9 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
 
     /// <summary>The factory of the grains. Test hosts have another one after each restart.</summary>
     internal Func<IGrainFactory> Grains { get; init; } = () => grains;
+
+    /// <summary>Tells whether the silo or the client of the process runs. Null if no host controls it.</summary>
+    internal Func<OrleansLifetime?> Lifetime { get; set; } = static () => null;
 
     /// <summary>
     /// Is cancelled when the application begins to stop. A web server then waits for its requests, also for endless ones.
@@ -127,6 +131,8 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
 
     private async Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CallKind kind, TimeSpan wait, CancellationToken cancellationToken)
     {
+        var lifetime = Lifetime();
+        if (lifetime is { IsRunning: false }) await lifetime.EnterAsync(_options.CallTimeout, cancellationToken).ConfigureAwait(false);
         var waits = wait > TimeSpan.Zero;
         var started = time.GetTimestamp();
         var timeout = _options.CallTimeout + wait - Admission.Waited;
@@ -150,7 +156,7 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
                     || (NotNow(exception) && (waits || unanswered))
                     || (OutcomeIsUnknown(exception) && kind != CallKind.Once);
                 var delay = RetryDelay(attempt);
-                if (!retries || Remaining() <= delay)
+                if (!retries || Remaining() <= delay || lifetime is { HasStopped: true })
                 {
                     // Without time left the outcome counts as unknown: an earlier call of the same request, such as a poll of a lock's queue, may
                     // still take effect.

@@ -55,6 +55,7 @@ public static class ActorsConfigurationExtensions
         var provider = new DocumentConfigurationProvider(builder.Configuration.Build(), document, optional, section);
         builder.Configuration.Add(provider);
         builder.Services.AddActorsClient();
+        if (BuildTool.IsRunning) return builder;
         builder.Services.AddSingleton<IHostedService>(services => ActivatorUtilities.CreateInstance<DocumentFollower>(services, provider));
         return builder;
     }

@@ -1,4 +1,5 @@
 using Actors;
+using Actors.Hosting;
 using Actors.Leaders;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -43,7 +44,10 @@ public static class LeaderServiceExtensions
             provider.GetRequiredService<ActorsClient>().Leaders,
             provider.GetRequiredService<IServiceScopeFactory>(),
             provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILogger<LeaderServiceHost<TService>>>()));
+            provider.GetRequiredService<ILogger<LeaderServiceHost<TService>>>())
+        {
+            Orleans = provider.GetService<OrleansLifetime>(),
+        });
     }
 
     private static void Check(string role, LeaderServiceOptions options)

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -13,9 +14,12 @@ internal sealed partial class LeaderServiceHost<TService>(
 {
     private Resign? _owed;
 
+    internal OrleansLifetime? Orleans { get; init; }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         Traces.Leave();
+        if (Orleans is not null && !await Orleans.WaitForPlaceAsync(stoppingToken).ConfigureAwait(false)) return;
         try
         {
             while (true)

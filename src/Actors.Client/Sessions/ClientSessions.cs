@@ -59,14 +59,19 @@ internal sealed class ClientSessions(
 }
 
 /// <summary>
-/// Ends the session while the service can still be reached; the container disposes of the client too late for that. It runs after the hosted
-/// services that were added later have stopped, or before the process's silo or Orleans client stops, whichever is first.
+/// Ends the session while the service can still be reached; the container disposes of the client too late for that. It runs before the
+/// process's silo or Orleans client stops. If that does not stop last, it runs at the latest in its own place among the hosted services.
 /// </summary>
-internal sealed class SessionCloser(ActorsClient client)
+internal sealed class SessionCloser(ActorsClient client, OrleansLifetime? orleans = null)
     : LifecycleService, ISiloStoppingHandler, ILifecycleParticipant<IClusterClientLifecycle>
 {
-    public override Task StopAsync(CancellationToken cancellationToken) => client.DisposeAsync().AsTask();
+    public override Task StopAsync(CancellationToken cancellationToken)
+        => orleans is { StopsLast: true } ? Task.CompletedTask : CloseAsync(cancellationToken);
+
+    Task ISiloStoppingHandler.StopAsync(CancellationToken cancellationToken) => CloseAsync(cancellationToken);
 
     public void Participate(IClusterClientLifecycle lifecycle)
-        => lifecycle.Subscribe(nameof(SessionCloser), ServiceLifecycleStage.Last, StartAsync, StopAsync);
+        => lifecycle.Subscribe(nameof(SessionCloser), ServiceLifecycleStage.Last, StartAsync, CloseAsync);
+
+    private Task CloseAsync(CancellationToken cancellationToken) => client.DisposeAsync().AsTask();
 }

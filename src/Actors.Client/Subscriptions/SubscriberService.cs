@@ -51,7 +51,11 @@ internal sealed class SubscriberService : BackgroundService
             logger);
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => _host.RunAsync(stoppingToken);
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (_calls.Lifetime() is { } orleans && !await orleans.WaitForPlaceAsync(stoppingToken).ConfigureAwait(false)) return;
+        await _host.RunAsync(stoppingToken).ConfigureAwait(false);
+    }
 
     private Task LeaveAsync(IReadOnlyList<FeedEvent> events)
         => _running.TryGetValue(events, out var refusals) ? refusals.StoreBeforeRetryAsync() : Task.CompletedTask;

@@ -13,6 +13,7 @@ using Actors.Sessions;
 using Actors.Subscriptions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 
 namespace Orleans.Hosting;
 
@@ -34,6 +35,8 @@ public static class ActorsSiloBuilderExtensions
     public static ISiloBuilder AddActors(this ISiloBuilder silo, Action<ActorsBuilder>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(silo);
+        OrleansPlace.AddTo(silo.Services);
+        List<ServiceDescriptor> others = [.. silo.Services];
         silo.AddKernel();
         silo.Services.AddEntities();
         silo.Services.AddLeaders();
@@ -47,12 +50,21 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddSessions();
         silo.Services.AddSubscriptions();
         silo.AddStorageForGrains();
+        if (BuildTool.IsRunning) silo.Services.RemoveBackgroundWork(others);
         var actors = new ActorsBuilder(silo.Services);
 
         // ActorsClient looks for this service, to find out whether the silo has Actors.
         silo.Services.TryAddSingleton(actors);
         configure?.Invoke(actors);
         return silo;
+    }
+
+    private static void RemoveBackgroundWork(this IServiceCollection services, List<ServiceDescriptor> others)
+    {
+        var work = services.Except(others)
+            .Where(service => service.ServiceType == typeof(IHostedService))
+            .Where(service => !typeof(StartupStep).IsAssignableFrom(service.ImplementationType));
+        foreach (var service in work.ToList()) services.Remove(service);
     }
 
     private static void AddOverview(this IServiceCollection services) => services

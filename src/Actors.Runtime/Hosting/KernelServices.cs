@@ -50,6 +50,7 @@ internal static class KernelServices
         services.AddOptions<Registrations>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, RegistrationValidator>());
         services.AddHostedService<InstrumentsStartup>().AddHostedService<DefaultsAdvice>();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, StartupTaskGate>();
         services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<SiloEnding>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
     }

@@ -7,13 +7,13 @@ namespace Actors.Hosting;
 /// Creates or updates the schema of the databases before any hosted service starts, including the silo. So a silo without working storage
 /// never joins its cluster.
 /// </summary>
-internal sealed partial class StorageStartup(RecordStore store, IRecordStore registered, ILogger<StorageStartup> logger) : LifecycleService
+internal sealed partial class StorageStartup(RecordStore store, IRecordStore registered, ILogger<StorageStartup> logger) : StartupStep
 {
     private const string Remedy = "Let it wrap provider.GetRequiredService<RecordStore>().";
 
     private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
 
-    public override async Task StartingAsync(CancellationToken cancellationToken)
+    protected override async Task PrepareAsync(CancellationToken cancellationToken)
     {
         using var reminder = new Timer(_ => LogPreparing(), null, LogPeriod, LogPeriod);
         await store.MigrateAsync(cancellationToken);

@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Hosting;
+
+/// <summary>Is registered before all other hosted services, so the host starts it first and stops it last.</summary>
+internal sealed class FirstHostedService(OrleansLifetime lifetime, ILogger<ActorsClient> logger) : LifecycleService
+{
+    private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _stops;
+
+    public override Task StartingAsync(CancellationToken cancellationToken)
+    {
+        // A client of a release may use only features that need no reflection.
+        JsonReflection.Check(isRequired: lifetime.IsSilo || lifetime.HasSafeDefaults, logger);
+        lifetime.OnHostStarting(cancellationToken);
+        return Task.CompletedTask;
+    }
+
+    public override Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref _stops);
+        return Task.CompletedTask;
+    }
+
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        // A WebApplicationFactory and the application's Run stop the host at the same time, and each calls every hosted service.
+        if (Interlocked.Decrement(ref _stops) <= 0) _othersStopped.TrySetResult();
+        await _othersStopped.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await lifetime.StopAsync(cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,189 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+namespace Actors.Hosting;
+
+/// <summary>
+/// Starts and stops the silo or the Orleans client of the process, so that hosted services can call Actors wherever they were registered.
+/// The README has the rules.
+/// </summary>
+internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : IDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile Phase _phase;
+    private HostStart? _host;
+    private Task? _start;
+    private Task? _stop;
+
+    private enum Phase
+    {
+        Built,
+        HostStarting,
+        Running,
+        Stopped,
+    }
+
+    internal bool IsSilo => isSilo;
+
+    /// <summary>Whether a call can be sent without <see cref="EnterAsync"/>.</summary>
+    internal bool IsRunning => _phase == Phase.Running;
+
+    internal bool HasStopped => _phase == Phase.Stopped;
+
+    /// <summary>Whether Orleans stops after all hosted services. It is known when Orleans starts.</summary>
+    internal bool StopsLast { get; private set; }
+
+    /// <summary>The hosted service of Orleans, which the host no longer runs itself. Null until the host creates its services.</summary>
+    internal IHostedService? Orleans { get; set; }
+
+    /// <summary>Whether the program has selected the defaults of 0.6.</summary>
+    internal bool HasSafeDefaults => services.GetRequiredService<IOptions<ActorsDefaults>>().Value.AreSafe;
+
+    // A released program may rely on its silo running only between two of its hosted services. A client runs no code of the application.
+    private bool MayLeaveItsPlace => !isSilo || HasSafeDefaults;
+
+    /// <summary>The host has begun its start.</summary>
+    internal void OnHostStarting(CancellationToken cancellationToken)
+    {
+        List<IHostedService> hosted = [.. services.GetServices<IHostedService>()];
+
+        // With only one, no other service of the application can be overtaken.
+        var earlier = hosted.TakeWhile(service => service is not OrleansPlace).Count(IsOfApplication);
+        var mayStartEarly = MayLeaveItsPlace || earlier <= 1;
+        _host = new HostStart([.. hosted.OfType<StartupStep>()], mayStartEarly, ExecutionContext.Capture(), cancellationToken);
+        MoveTo(Phase.HostStarting);
+    }
+
+    /// <summary>The host's start has reached the place where Orleans was registered.</summary>
+    internal async Task StartInPlaceAsync(CancellationToken cancellationToken)
+    {
+        if (BuildTool.IsRunning) return;
+        Task start;
+        lock (_lock)
+        {
+            if (_start is null) MoveTo(Phase.Running);
+            start = _start ??= StartAsync([], cancellationToken);
+        }
+
+        await start.ConfigureAwait(false);
+        _reached.TrySetResult();
+    }
+
+    /// <summary>Lets calls pass. The startup tasks of Orleans can call Actors, and must not wait for the start that runs them.</summary>
+    internal void Open() => MoveTo(Phase.Running);
+
+    /// <summary>Waits for <see cref="StartInPlaceAsync"/>, without causing an early start. Returns false if it was cancelled.</summary>
+    internal async Task<bool> WaitForPlaceAsync(CancellationToken cancellationToken)
+    {
+        await _reached.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _reached.Task.IsCompleted;
+    }
+
+    /// <summary>Returns when a call can be sent.</summary>
+    /// <exception cref="ActorsException">It cannot be sent at this point of the host's life.</exception>
+    internal async Task EnterAsync(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var phase = _phase;
+        if (phase == Phase.Stopped) throw LifetimeRefusals.Stopped(inPlace: _start is not null && !StopsLast);
+        if (BuildTool.IsRunning && HasSafeDefaults) throw LifetimeRefusals.InBuild();
+        if (phase == Phase.Built && Orleans is null) throw LifetimeRefusals.NotStarted();
+        if (phase == Phase.HostStarting && _host is { MayStartEarly: true } host)
+        {
+            await StartEarly(host).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        // The call may run in the background, while the host goes on.
+        await _decided.Task.WaitAsync(limit, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_phase == Phase.Built) throw LifetimeRefusals.NotStarted();
+        if (_phase == Phase.HostStarting) throw LifetimeRefusals.NotReached();
+        if (_phase == Phase.Stopped) throw LifetimeRefusals.Stopped(inPlace: false);
+    }
+
+    /// <summary>Stops Orleans once. Only the first caller gets a failure.</summary>
+    internal async Task StopAsync(CancellationToken cancellationToken)
+    {
+        bool isFirst;
+        lock (_lock)
+        {
+            isFirst = _stop is null;
+            _stop ??= Task.Run(() => StopOrleansAsync(cancellationToken), CancellationToken.None);
+        }
+
+        await _stop.ConfigureAwait(isFirst ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Refuses all further calls.</summary>
+    internal void Close()
+    {
+        MoveTo(Phase.Stopped);
+        _decided.TrySetResult();
+    }
+
+    public void Dispose() => Close();
+
+    private static bool IsOfApplication(IHostedService service)
+    {
+        var assembly = service.GetType().Assembly;
+        var isOurs = service is LifecycleService || assembly == typeof(OrleansLifetime).Assembly;
+        return !isOurs && assembly.GetName().Name?.StartsWith("Microsoft.", StringComparison.Ordinal) is not true;
+    }
+
+    private Task StartEarly(HostStart host)
+    {
+        lock (_lock)
+        {
+            // The loops of Orleans would otherwise keep the trace and the other ambient state of this call.
+            if (host.Context is { } context) ExecutionContext.Run(context, Begin, null);
+            else Begin(null);
+            return _start!;
+        }
+
+        void Begin(object? state) => _start ??= StartAsync(host.Steps, host.Cancellation);
+    }
+
+    private Task StartAsync(IReadOnlyList<StartupStep> steps, CancellationToken cancellationToken)
+    {
+        StopsLast = MayLeaveItsPlace;
+        return Task.Run(RunAsync, CancellationToken.None);
+
+        async Task RunAsync()
+        {
+            foreach (var step in steps) await step.RunOnceAsync(cancellationToken).ConfigureAwait(false);
+            await Orleans!.StartAsync(cancellationToken).ConfigureAwait(false);
+            Open();
+            _decided.TrySetResult();
+        }
+    }
+
+    private async Task StopOrleansAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_start is not { } start) return;
+
+            // An early start can still be under way. Its caller gets its failure.
+            await start.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Orleans!.StopAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Close();
+        }
+    }
+
+    private void MoveTo(Phase phase)
+    {
+        lock (_lock)
+        {
+            if (phase > _phase) _phase = phase;
+        }
+    }
+
+    private sealed record HostStart(
+        IReadOnlyList<StartupStep> Steps, bool MayStartEarly, ExecutionContext? Context, CancellationToken Cancellation);
+}
