@@ -56,7 +56,7 @@ public static class ActorsServerWebApplicationBuilderExtensions
             if (!services.Any(service => service.ServiceType == typeof(IRecordDatabase))) services.AddStorage(configuration);
             silo.Configure<SiloMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
             silo.UseActorsMembership();
-            services.AddHostedService<RedisWitness>();
+            services.AddHostedService<RedisWitness>().AddHostedService<SingleNodeLine>();
         });
         return builder;
     }

@@ -13,16 +13,17 @@ internal static class StorageWiring
     internal static void AddStorage(this IServiceCollection services, IConfiguration configuration)
     {
         var clustering = services.GetClusteringOptions();
-        var (options, settings, addresses) = ReadChecked(configuration, clustering);
-        SettingsWarnings.AddCheck<StorageOptions>(services, _ => settings);
+        var (options, _, addresses) = ReadChecked(configuration, clustering);
+
+        // Read again, because Actors:Data can still change.
+        SettingsWarnings.AddCheck<StorageOptions>(services, _ => ReadChecked(configuration, clustering).Settings);
         SettingsWarnings.AddCheck<StorageOptions>(services, _ => addresses);
         services.AddSingleton<IValidateOptions<StorageOptions>>(new EarlySettings<StorageOptions>(
-            configuration, "Actors:Data", "Actors:Storage:Provider", "Actors:Storage:Databases", "Actors:Storage:Databases:0"));
-        var actors = new ActorsBuilder(services);
+            configuration, "Actors:Storage:Provider", "Actors:Storage:Databases", "Actors:Storage:Databases:0"));
         switch (options.Provider)
         {
             case StorageProvider.Sqlite:
-                actors.UseSqlite(Path.Combine(options.Data, "actors.db"));
+                services.AddSingleton(provider => LocalStore.Create(provider, configuration));
                 break;
             case StorageProvider.Postgres when options.Databases.Count > 0 && addresses.Check.Result().Succeeded:
                 foreach (var database in options.Databases)
@@ -33,7 +34,7 @@ internal static class StorageWiring
                 break;
             default:
                 // Also for invalid settings: their validator stops the start, and a missing store would only be reported in addition.
-                actors.UseMemory();
+                new ActorsBuilder(services).UseMemory();
                 break;
         }
     }

@@ -31,6 +31,7 @@ internal static class TestApplication
         builder.Services.AddSingleton(TimeProvider.System);
         builder.Services.AddSingleton<IPendingWork, Outbox>();
         AddActors(builder, kind);
+        if (kind == "run-actors") return await builder.RunActorsAsync();
 
         var app = builder.Build();
         app.MapPost("/meals/{id}", (string id, IPendingWork outbox) => ((Outbox)outbox).Add(id));
