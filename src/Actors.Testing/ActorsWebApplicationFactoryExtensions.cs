@@ -1,13 +1,20 @@
+using System.Runtime.CompilerServices;
 using Actors;
+using Actors.Sagas.Definitions;
 using Actors.Testing;
+using Actors.Testing.Storage;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Microsoft.AspNetCore.Mvc.Testing;
 
 /// <summary>Tests an application through its own endpoints, with the store and the clock of a test host.</summary>
 public static class ActorsWebApplicationFactoryExtensions
 {
+    // The factories whose applications have ended in a restart, with those that replace them.
+    private static readonly ConditionalWeakTable<object, object> Restarted = [];
+
     /// <summary>
     /// Returns a factory whose application is a single node on free loopback ports. Actors keeps its state in memory, whatever store and
     /// cluster the application has chosen, and its clock can be moved. Each factory has its own state.
@@ -72,10 +79,53 @@ public static class ActorsWebApplicationFactoryExtensions
         await node.GetRequiredService<TestTime>().AdvanceAsync(node, time, advanceDatabase: null).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="ActorsTestHost.SagaWarnings" path="/summary"/>
+    /// <param name="factory">A factory from <see cref="WithActorsTestHost"/>.</param>
+    public static IReadOnlyList<string> GetSagaWarnings<TEntryPoint>(this WebApplicationFactory<TEntryPoint> factory)
+        where TEntryPoint : class
+        => NodeOf(factory).GetRequiredService<SagaRegistry>().Warnings;
+
+    /// <summary>
+    /// Stops the application, and runs its program again with the same state of Actors and the same clock. Returns the factory of the new
+    /// application, which is disposed with this one. Get all clients and handles again from there.
+    /// </summary>
+    /// <param name="factory">A factory from <see cref="WithActorsTestHost"/>.</param>
+    /// <param name="crash">
+    /// Whether Actors ends as if its process was killed: it writes nothing more, so its locks stay held until they expire. Default: it
+    /// stops gracefully.
+    /// </param>
+    /// <example>
+    /// <code>
+    /// var restarted = await app.RestartAsync(crash: true);
+    /// await restarted.SettleAsync();
+    /// </code>
+    /// </example>
+    public static async Task<WebApplicationFactory<TEntryPoint>> RestartAsync<TEntryPoint>(
+        this WebApplicationFactory<TEntryPoint> factory, bool crash = false)
+        where TEntryPoint : class
+    {
+        var node = NodeOf(factory);
+        var store = node.GetRequiredService<TestStore>();
+        var clock = node.GetRequiredService<TestTime>().Clock;
+        var host = node.GetRequiredService<IHost>() as FactoryNode
+            ?? throw new InvalidOperationException("An application that registers its own IHost cannot be restarted.");
+        await (crash ? host.CrashAsync() : host.StopAsync()).ConfigureAwait(false);
+
+        var next = factory.WithWebHostBuilder(web => web.ConfigureServices(services => FactoryNode.UseState(services, store, clock)));
+        Restarted.Add(factory, next);
+        await TestTime.AwaitSchedulesAsync(next.Services).ConfigureAwait(false);
+        return next;
+    }
+
     private static IServiceProvider NodeOf<TEntryPoint>(WebApplicationFactory<TEntryPoint> factory)
         where TEntryPoint : class
     {
         ArgumentNullException.ThrowIfNull(factory);
+        if (Restarted.TryGetValue(factory, out _))
+        {
+            throw new InvalidOperationException("This application was restarted. Use the factory that RestartAsync() returns.");
+        }
+
         if (factory.Services.GetService<TestTime>() is not null) return factory.Services;
         throw new InvalidOperationException("This factory has no test host. Use the factory that WithActorsTestHost() returns.");
     }

@@ -34,6 +34,8 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
         // They refuse a late change of the store or the cluster, which is what happens here.
         Remove(service => service.ImplementationInstance?.GetType() is { IsGenericType: true } type
             && type.GetGenericTypeDefinition() == typeof(EarlySettings<>));
+        FactoryNode.AddTo(services);
+        FactoryNode.UseState(services, new TestStore(), new TestClock());
         ReplaceStore();
         ReplaceCluster();
         ReplaceClock();
@@ -44,9 +46,6 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
 
     private void ReplaceStore()
     {
-        services.RemoveAll<IRecordDatabase>();
-        new TestStore().AddTo(services);
-
         // These are about the application's own store. The options of a server are in an assembly that a test need not have.
         services.PostConfigure<RecordStoreOptions>(store => store.ExpectedId = null);
         Remove(service => service.ServiceType.GenericTypeArguments is [{ FullName: "Actors.Hosting.StorageOptions" }]
@@ -74,7 +73,6 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
 
     private void ReplaceClock()
     {
-        services.AddSingleton(_ => new TestTime());
         services.RemoveAll<TimeProvider>();
         services.AddSingleton<TimeProvider>(provider => provider.GetRequiredService<TestTime>().Clock);
         TestTime.Prepare(services);

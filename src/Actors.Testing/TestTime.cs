@@ -15,7 +15,7 @@ internal sealed class TestTime : IDisposable
 
     private readonly ReminderTicks _reminders = new();
 
-    internal TestClock Clock { get; } = new();
+    internal TestClock Clock { get; init; } = new();
 
     /// <summary>Prepares a silo for a clock that jumps. Call it after <c>AddActors</c>.</summary>
     internal static void Prepare(IServiceCollection services)

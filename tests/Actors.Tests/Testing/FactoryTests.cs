@@ -30,6 +30,35 @@ public sealed class FactoryTests
 #pragma warning restore xUnit1051
     }
 
+    /// <summary>Has examples of docs/testing.md.</summary>
+    [Fact]
+    public async Task An_application_restarts_with_its_state_and_its_clock()
+    {
+#pragma warning disable xUnit1051 // Examples leave out the test's cancellation token.
+        await using var app = new IsolatedApplication("default");
+        Assert.Empty(app.GetSagaWarnings());
+        await app.CreateClient().PostAsync("/meals/7", content: null);
+        await app.SettleAsync();
+        await app.GetActorsClient().Locks.AcquireAsync("report");
+
+        var restarted = await app.RestartAsync(crash: true);
+        var meal = restarted.GetActorsClient().Sagas.Get<Meal>("7");
+        Assert.Equal("cook", (await meal.DescribeAsync()).Step);
+
+        Assert.Null(await restarted.GetActorsClient().Locks.TryAcquireAsync("report"));
+        Assert.Contains("was restarted", Assert.Throws<InvalidOperationException>(app.GetActorsClient).Message);
+        await restarted.AdvanceAsync(TimeSpan.FromDays(20));
+        await restarted.GetActorsClient().Locks.AcquireAsync("report");
+
+        var again = await restarted.RestartAsync();
+        Assert.NotNull(await again.GetActorsClient().Locks.TryAcquireAsync("report"));
+        Assert.True((await again.CreateClient().PostAsync("/meals/8", content: null)).IsSuccessStatusCode);
+        await again.AdvanceAsync(TimeSpan.FromDays(11));
+        await again.SettleAsync();
+        Assert.Equal(SagaStatus.Compensated, (await again.GetActorsClient().Sagas.Get<Meal>("7").DescribeAsync()).Status);
+#pragma warning restore xUnit1051
+    }
+
     [Fact]
     public async Task Applications_that_choose_a_store_and_a_cluster_in_code_run_in_memory_beside_each_other()
     {
