@@ -6,7 +6,8 @@ using StackExchange.Redis;
 namespace Actors.Clustering;
 
 /// <summary>Prepares Redis before a silo joins: waits for it, and refuses a server that may lose the membership table.</summary>
-internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, TimeProvider time, ILogger<RedisStartup> logger) : StartupStep
+internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, TimeProvider time, ILogger<RedisStartup> logger)
+    : StartupStep
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 

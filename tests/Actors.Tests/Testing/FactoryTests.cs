@@ -39,12 +39,14 @@ public sealed class FactoryTests
         Assert.Empty(app.GetSagaWarnings());
         await app.CreateClient().PostAsync("/meals/7", content: null);
         await app.SettleAsync();
-        await app.GetActorsClient().Locks.AcquireAsync("report");
+        var held = await app.GetActorsClient().Locks.AcquireAsync("report");
 
         var restarted = await app.RestartAsync(crash: true);
         var meal = restarted.GetActorsClient().Sagas.Get<Meal>("7");
         Assert.Equal("cook", (await meal.DescribeAsync()).Step);
 
+        // A handle that is collected releases its lock.
+        GC.KeepAlive(held);
         Assert.Null(await restarted.GetActorsClient().Locks.TryAcquireAsync("report"));
         Assert.Contains("was restarted", Assert.Throws<InvalidOperationException>(app.GetActorsClient).Message);
         await restarted.AdvanceAsync(TimeSpan.FromDays(20));
