@@ -42,6 +42,7 @@ public static class ActorsApplication
         }
         catch (Exception exception) when (SettingsSources.Explain(exception) is { } fault)
         {
+            if (TestFactory.RunsProgram()) throw new ActorsSetupException(fault, exception);
             Console.Error.WriteLine(fault);
             builder = null;
             return false;
@@ -69,6 +70,7 @@ public static class ActorsApplication
     {
         ArgumentNullException.ThrowIfNull(builder);
         if (ReadyProbe.IsAsked(Environment.GetCommandLineArgs()[1..])) return await ReadyProbe.AskAsync(builder.Configuration).ConfigureAwait(false);
+        var isUnderFactory = TestFactory.RunsProgram();
         builder.ConfigureServer();
         var (started, stopping) = (CancellationToken.None, CancellationToken.None);
 
@@ -87,6 +89,7 @@ public static class ActorsApplication
         }
         catch (Exception exception) when (Explain(exception) is { Count: > 0 } faults)
         {
+            if (isUnderFactory) throw new ActorsSetupException(string.Join(Environment.NewLine, faults), exception);
             foreach (var fault in faults) await Console.Error.WriteLineAsync(fault).ConfigureAwait(false);
             return CannotStart;
         }

@@ -10,6 +10,8 @@ internal static partial class ReadyLine
 {
     internal static void Print(WebApplication application) => application.Lifetime.ApplicationStarted.Register(() =>
     {
+        if (BuildTool.IsRunning) return;
+
         // With JSON logs every line has to be JSON.
         var isJson = application.Services.GetRequiredService<IOptions<ActorsLoggingOptions>>().Value.Format == ActorsLoggingOptions.Json;
         foreach (var address in application.Urls)
