@@ -1,5 +1,4 @@
 using Actors;
-using Actors.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
 using Orders;
 
@@ -39,11 +38,6 @@ app.MapDelete("/orders/{id}", async (string id, OrdersDb db) =>
 app.MapGet("/orders/{id}/status", (string id, ActorsClient actors)
     => actors.Sagas.Get<Fulfil>(id).ToServerSentEvents(saga => $"{saga.Status}"));
 
-// An application puts these behind its login for operators.
-var failed = app.MapGroup("/outbox/failed");
-failed.MapGet("/", (Outbox<OrdersDb> outbox) => outbox.ListFailedAsync());
-failed.MapPost("/{id}/retry", (Guid id, Outbox<OrdersDb> outbox) => outbox.RetryAsync(id));
-failed.MapDelete("/{id}", (Guid id, Outbox<OrdersDb> outbox) => outbox.DropAsync(id));
 app.MapHealthChecks("/health");
 
 // An application applies its migrations instead.

@@ -40,14 +40,16 @@ internal sealed partial class OutboxReporter(
         }
     }
 
-    internal static OutboxReporter Create<TContext>(IServiceProvider provider, OutboxInstruments instruments)
+    internal static OutboxReporter Create<TContext>(IServiceProvider provider, ContextOutbox outbox)
         where TContext : DbContext
     {
-        var census = () => instruments.Census;
+        var census = () => outbox.Instruments.Census;
         var logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
         var name = OutboxRules.NameOf(provider.GetService<IHostEnvironment>()?.ApplicationName, typeof(TContext).Name);
-        var process = new OutboxProcess<TContext>(provider.GetRequiredService<Outbox<TContext>>(), census, logger);
-        return new OutboxReporter(name, process, census, provider.GetRequiredService<GrainCalls>(), logger);
+        var process = new OutboxProcess<TContext>(outbox.CreateOutbox<TContext>(), census, logger);
+        var reporter = new OutboxReporter(name, process, census, provider.GetRequiredService<GrainCalls>(), logger);
+        outbox.Table.FailureStored += reporter.NoteFailure;
+        return reporter;
     }
 
     /// <summary>Shows a failure to operators now, instead of after the next census.</summary>

@@ -33,7 +33,14 @@ public static class ActorsOutboxServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(OutboxOptions<>)));
         ContextOutbox.Add<TContext>(services);
         services.AddSingleton(provider => OutboxOf(provider).CreateOutbox<TContext>());
-        services.AddSingleton<IHostedService>(provider => OutboxOf(provider).Relay);
+
+        // A build that generates OpenAPI starts the application, but must not touch its database.
+        if (!BuildTool.IsRunning)
+        {
+            services.AddSingleton<IHostedService>(provider => OutboxOf(provider).Relay);
+            services.AddSingleton<IHostedService>(provider => OutboxReporter.Create<TContext>(provider, OutboxOf(provider)));
+        }
+
         services.AddSingleton<IPendingWork>(provider => OutboxOf(provider).Relay);
         services.AddHealthChecks().Add(new HealthCheckRegistration(
             $"actors-outbox-{typeof(TContext).Name}",

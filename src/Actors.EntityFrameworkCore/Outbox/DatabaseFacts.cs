@@ -10,10 +10,6 @@ namespace Actors.EntityFrameworkCore;
 /// <param name="Identity">Equal for all contexts on this database.</param>
 internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity)
 {
-    internal const string Sqlite = "Microsoft.EntityFrameworkCore.Sqlite";
-
-    private const string InMemory = "Microsoft.EntityFrameworkCore.InMemory";
-
     /// <summary>Takes two contexts of different scopes.</summary>
     internal static DatabaseFacts Of(DbContext one, DbContext other) => new(ReachOf(one, other), IdentityOf(one));
 
@@ -32,7 +28,7 @@ internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity)
 
     private static DatabaseReach ReachOf(DbContext one, DbContext other)
     {
-        if (one.Database.ProviderName == InMemory) return DatabaseReach.InMemory;
+        if (Providers.Of(one) == Provider.InMemory) return DatabaseReach.InMemory;
         if (!one.Database.IsRelational())
         {
             throw new ActorsSetupException(
@@ -48,12 +44,12 @@ internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity)
 
     /// <summary>Whether the database is in the memory of this connection alone.</summary>
     private static bool IsPrivate(DbContext context, DbConnection connection)
-        => context.Database.ProviderName == Sqlite && DatabaseAddress.ServerOf(connection) == ":memory:";
+        => Providers.Of(context) == Provider.Sqlite && DatabaseAddress.ServerOf(connection) == ":memory:";
 
     /// <summary>SQLite takes the mode as a keyword, and as a part of a URI.</summary>
     private static bool IsInMemory(DbContext context, DbConnection connection)
     {
-        if (context.Database.ProviderName != Sqlite) return false;
+        if (Providers.Of(context) != Provider.Sqlite) return false;
 
         var settings = connection.ConnectionString.Replace(" ", "", StringComparison.Ordinal);
         return settings.Contains("mode=memory", StringComparison.OrdinalIgnoreCase)

@@ -13,9 +13,6 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
 {
     private const int MessagesPerCommand = 100;
 
-    /// <summary>The providers that take these statements. SQLite needs none, because it has one writer at a time.</summary>
-    private static readonly string[] Providers = ["PostgreSQL", "SqlServer", "MySql"];
-
     /// <summary>For a save in the application's transaction.</summary>
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
@@ -47,8 +44,8 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
     /// <summary>Whether the save in progress can wait for another one's rows after it has inserted its messages.</summary>
     internal static bool IsNeeded(DbContext context)
     {
-        var provider = context.Database.ProviderName!;
-        if (!Providers.Any(name => provider.Contains(name, StringComparison.OrdinalIgnoreCase))) return false;
+        // SQLite has one writer at a time, and other providers may not take the statements.
+        if (Providers.Of(context) is not (Provider.Postgres or Provider.SqlServer or Provider.MySql)) return false;
 
         // The save has detected its changes, and must get no others.
         var tracker = context.ChangeTracker;

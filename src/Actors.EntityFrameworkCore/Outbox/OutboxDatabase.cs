@@ -65,6 +65,7 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type type, Fun
     private DatabaseFacts Inspect() => Use(one => Use(other =>
     {
         OutboxTable.RequireInModel(one);
+        OutboxColumns.RequireFit(one);
         return DatabaseFacts.Of(one, other);
     }));
 

@@ -11,6 +11,8 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 
     private readonly DatabaseRows _stored = new(database);
 
+    internal event Action? FailureStored;
+
     private IMessageRows Rows => database.Reach == DatabaseReach.OwnConnections ? _stored : memory;
 
     internal static IEntityType RequireInModel(DbContext context) => context.Model.FindEntityType(typeof(OutboxMessage))
@@ -68,7 +70,10 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
             row => row.Sequence == message.Sequence && row.Id == message.Id && row.Since == message.Since && row.DueAt < Never,
             change,
             cancellationToken).ConfigureAwait(false);
-        return changed > 0;
+        if (changed == 0) return false;
+
+        FailureStored?.Invoke();
+        return true;
     }
 
     /// <summary>Sets when a sweep next looks at a target.</summary>

@@ -96,7 +96,7 @@ internal sealed partial class OutboxWriter(
 
     private void WarnOfOrder(DbContext context)
     {
-        if (database.Reach != DatabaseReach.OwnConnections || context.Database.ProviderName == DatabaseFacts.Sqlite) return;
+        if (database.Reach != DatabaseReach.OwnConnections || Providers.Of(context) == Provider.Sqlite) return;
         if (Interlocked.Exchange(ref _hasWarnedOfOrder, 1) == 0) LogUnordered(logger, context.GetType().Name);
     }
 

@@ -11,8 +11,6 @@ namespace Actors.EntityFrameworkCore;
 /// </summary>
 internal sealed class RelayDatabase(OutboxDatabase database)
 {
-    private const string PostgresProvider = "Npgsql.EntityFrameworkCore.PostgreSQL";
-
     private readonly Lock _gate = new();
     private Task<string>? _place;
 
@@ -57,7 +55,7 @@ internal sealed class RelayDatabase(OutboxDatabase database)
     /// <summary>In PostgreSQL, the search path of the session decides which table a name means. Other databases need no query.</summary>
     private static DbCommand? CreateQuery(DbContext context)
     {
-        if (context.Database.ProviderName != PostgresProvider) return null;
+        if (Providers.Of(context) != Provider.Postgres) return null;
 
         var query = context.Database.GetDbConnection().CreateCommand();
         query.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
