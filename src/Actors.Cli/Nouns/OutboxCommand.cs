@@ -5,7 +5,7 @@ using Actors.Cli.Output;
 
 namespace Actors.Cli.Nouns;
 
-/// <summary><c>actors outbox</c>. Its list has a row for each message, and must not pass an outbox that does not answer for empty.</summary>
+/// <summary><c>actors outbox</c>. Its list has a row for each message, and fails if an outbox does not answer.</summary>
 internal static class OutboxCommand
 {
     private const string Actions = "POST /outboxes/{OUTBOX}/messages/{ID}/actions";
