@@ -6,8 +6,8 @@ using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
-/// Makes the outbox's text columns keep any id and body, whatever conventions an application has for its strings. On PostgreSQL and SQLite,
-/// it overrides only what would change a text. Existing migrations have all else, and EF Core refuses to migrate if the model differs.
+/// Makes the outbox's text columns keep any id and body, whatever conventions an application has for its strings. It overrides only what
+/// would change a text. Existing migrations have all else, and EF Core refuses to migrate if the model differs.
 /// </summary>
 internal static class OutboxColumns
 {
@@ -32,10 +32,10 @@ internal static class OutboxColumns
 
             switch (provider)
             {
-                case Provider.SqlServer:
-                    ConfigureForSqlServer(column, isTarget);
+                case Provider.SqlServer when IsStoredAsText(column):
+                    column.SetColumnType(isTarget ? $"nvarchar({TargetLengthMax})" : "nvarchar(max)");
                     break;
-                case Provider.MySql:
+                case Provider.MySql when IsStoredAsText(column):
                     ConfigureForMySql(column, isTarget);
                     break;
                 case Provider.Postgres when IsPadded(column.GetColumnType()):
@@ -54,6 +54,7 @@ internal static class OutboxColumns
         foreach (var column in OutboxTable.RequireInModel(context).GetProperties().Where(IsText))
         {
             var mapping = column.GetRelationalTypeMapping();
+            if (mapping.Converter is { } converter && converter.ProviderClrType != typeof(string)) continue;
             if (mapping.IsUnicode && mapping.StoreType.StartsWith("nvarchar", StringComparison.OrdinalIgnoreCase)) continue;
 
             var name = context.GetType().Name;
@@ -66,25 +67,17 @@ internal static class OutboxColumns
     /// <summary>An application can have added shadow properties of its own.</summary>
     private static bool IsText(IReadOnlyProperty column) => column.ClrType == typeof(string) && !column.IsShadowProperty();
 
-    private static void ConfigureForSqlServer(IMutableProperty column, bool isTarget)
-    {
-        RemoveConverter(column);
-        column.SetColumnType(isTarget ? $"nvarchar({TargetLengthMax})" : "nvarchar(max)");
-
-        // The usual collations ignore case, and a failing message to 'a' would block 'A'.
-        if (isTarget) column.SetCollation("Latin1_General_100_BIN2");
-    }
+    private static bool IsStoredAsText(IReadOnlyProperty column)
+        => (column.GetValueConverter()?.ProviderClrType ?? column.GetProviderClrType() ?? typeof(string)) == typeof(string);
 
     private static void ConfigureForMySql(IMutableProperty column, bool isTarget)
     {
-        RemoveConverter(column);
         column.SetColumnType(isTarget ? $"varchar({TargetLengthMax})" : "longtext");
 
         // Oracle's provider takes the length -1 literally.
         if (!isTarget) column.SetMaxLength(null);
 
-        // It also selects the character set. Oracle's provider reads only its own annotation.
-        column.SetCollation("utf8mb4_bin");
+        // It also selects the character set. Only Oracle's provider reads this, so migrations that another one has made stay current.
         column.SetAnnotation("MySQL:Collation", "utf8mb4_bin");
     }
 

@@ -3,6 +3,8 @@ using Actors.EntityFrameworkCore;
 using Actors.Hosting;
 using Actors.Sagas;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Migrations;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -10,17 +12,17 @@ namespace Actors.Tests.EntityFramework;
 [SecondTier]
 public sealed class OtherDatabaseTests
 {
-    public static TheoryData<string> Conventions { get; } = ["none", "ansi", "short", "fixed", "varchar", "char", "collation", "bytes"];
+    public static TheoryData<string> Conventions { get; } = ["none", "ansi", "short", "fixed", "varchar", "char", "upper", "encoded"];
 
     [Theory]
     [MemberData(nameof(Conventions))]
-    public void SqlServer_keeps_any_text_and_compares_targets_exactly(string convention)
+    public void SqlServer_keeps_any_text(string convention)
     {
         using var context = new ModelContext("sqlserver", convention, model => model.AddActorsOutbox());
 
         var script = context.Database.GenerateCreateScript();
 
-        Assert.Contains("[target] nvarchar(700) COLLATE Latin1_General_100_BIN2 NOT NULL", script, StringComparison.Ordinal);
+        Assert.Contains("[target] nvarchar(700) NOT NULL", script, StringComparison.Ordinal);
         Assert.Equal(6, script.Split(" nvarchar(max) ").Length - 1);
         Assert.Equal(DbType.String, ParameterOfTarget(context));
         OutboxColumns.RequireFit(context);
@@ -37,6 +39,21 @@ public sealed class OtherDatabaseTests
         Assert.True(script.Contains("`target` varchar(700) COLLATE utf8mb4_bin NOT NULL", StringComparison.Ordinal), script);
         Assert.True(script.Split(" longtext COLLATE utf8mb4_bin ").Length - 1 == 6, script);
         OutboxColumns.RequireFit(context);
+    }
+
+    [Theory]
+    [InlineData("none")]
+    [InlineData("short")]
+    [InlineData("collation")]
+    [InlineData("encoded")]
+    [InlineData("bytes")]
+    public void A_released_migration_for_SqlServer_that_keeps_any_text_leaves_no_pending_changes(string convention)
+    {
+        using var released = new ModelContext("sqlserver", convention, ReleasedModel.AddOutbox);
+        using var current = new ModelContext("sqlserver", convention, model => model.AddActorsOutbox());
+
+        Assert.Empty(current.GetService<IMigrationsModelDiffer>().GetDifferences(released.Tables, current.Tables));
+        OutboxColumns.RequireFit(current);
     }
 
     [Fact]

@@ -29,7 +29,10 @@ public sealed class RightTests
 
     [Theory]
     [InlineData("locks:write", "Write it as 'area:verb:names'")]
-    [InlineData("lock:write:*", "Use *, cluster, entities, groups, locks, rate-limits, roles, sagas, schedules, services, sessions, signals, subscriptions.")]
+    [InlineData(
+        "lock:write:*",
+        "Use *, cluster, entities, groups, locks, outboxes, rate-limits, roles, sagas, schedules, services, sessions, signals, "
+        + "subscriptions.")]
     [InlineData("locks:wirte:*", "Use 'see', 'read', 'write', 'operate', 'start' or 'purge'.")]
     [InlineData("locks:write:", "End it with a name")]
     [InlineData("locks:write:*.orders", "End it with a name")]

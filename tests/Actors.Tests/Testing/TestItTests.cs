@@ -39,7 +39,7 @@ public sealed class TestItTests
     public async Task The_lock_of_a_crashed_process_expires()
     {
         await using var host = await ActorsTestHost.StartAsync();
-        await host.Client.Locks.AcquireAsync("report");
+        await using var held = await host.Client.Locks.AcquireAsync("report");
 
         await host.RestartAsync(crash: true);
         Assert.Null(await host.Client.Locks.TryAcquireAsync("report"));
