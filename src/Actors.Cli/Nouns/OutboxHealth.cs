@@ -10,6 +10,10 @@ internal static class OutboxHealth
 {
     internal const string SilenceAdvice = "Start its application. If that runs, see its log, and check its database.";
 
+    /// <summary>A retry would get the same refusal.</summary>
+    private static readonly string[] FinalCodes =
+        ["saga-id-taken", "saga-input-differs", "purged", "signal-refused", "saga-not-cancellable"];
+
     internal static async Task<JsonNode> ReadAsync(ApiClient api, CancellationToken cancellationToken)
         => (await api.SendAsync(new ApiRequest(HttpMethod.Get, "/outboxes"), cancellationToken).ConfigureAwait(false)).With("items");
 
@@ -40,6 +44,12 @@ internal static class OutboxHealth
         var oldest = outbox["messages"]![0]!;
         var text = $"The outbox '{outbox["name"]}' has failed messages: {outbox["failed"]}. "
             + $"The oldest, to '{oldest["target"]}', has failed with '{oldest["code"]}'. {oldest["detail"]}";
+        if (FinalCodes.Contains($"{oldest["code"]}"))
+        {
+            var drop = Shell.Command("actors outbox drop", $"{outbox["name"]}", $"{oldest["id"]}");
+            return new Finding(IsGood: false, text.TrimEnd(), $"See all with 'actors outbox list'. Handle this one by hand, then: {drop}");
+        }
+
         var retry = Shell.Command("actors outbox retry", $"{outbox["name"]}", $"{oldest["id"]}");
         var condition = $"{oldest["code"]}" switch
         {

@@ -32,8 +32,8 @@ internal sealed class OutboxClient(GrainCalls calls)
     {
         OutboxOutcome.NotFound => new Refusal(
             ActorsErrorCode.NotFound,
-            $"The outbox '{action.Outbox}' has no failed message {action.MessageId}. It may have been delivered or dropped meanwhile. "
-            + "'actors outbox list' shows the names and ids."),
+            $"The outbox '{action.Outbox}' has no failed message {action.MessageId}. Either that name is wrong, or the message was "
+            + "delivered or dropped meanwhile. 'actors outbox list' shows the names and ids."),
         OutboxOutcome.NoProcess => new Refusal(
             ActorsErrorCode.Unavailable,
             $"No process of the outbox '{action.Outbox}' is running. Nothing was changed. Start its application, and try again."),

@@ -18,10 +18,10 @@ internal sealed class ContextEvents : IObserver<KeyValuePair<string, object?>>
     private static readonly Dictionary<string, Action<ContextMessages, DbContextEventData>> Handlers = new()
     {
         [CoreEventId.SaveChangesCompleted.Name!] = (messages, _) => messages.CompleteSave(),
-        [CoreEventId.SaveChangesFailed.Name!] = (messages, _) => messages.Unsaved.EndSave(),
+        [CoreEventId.SaveChangesFailed.Name!] = (messages, data) => messages.FailSave(((DbContextErrorEventData)data).Exception),
         [CoreEventId.SaveChangesCanceled.Name!] = (messages, _) => messages.Unsaved.EndSave(),
         [CoreEventId.OptimisticConcurrencyException.Name!] = (messages, _) => messages.Unsaved.EndSave(),
-        [RelationalEventId.TransactionCommitting.Name!] = (messages, data) => messages.Uncommitted.BeginCommit(IdOf(data)),
+        [RelationalEventId.TransactionCommitting.Name!] = (messages, data) => messages.BeginCommit(IdOf(data)),
         [RelationalEventId.TransactionCommitted.Name!] = (messages, data) => messages.Uncommitted.CompleteCommit(IdOf(data)),
         [RelationalEventId.TransactionError.Name!] = (messages, data) => messages.Uncommitted.Fail((TransactionErrorEventData)data),
     };

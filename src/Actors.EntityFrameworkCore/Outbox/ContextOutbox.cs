@@ -34,7 +34,7 @@ internal sealed class ContextOutbox : IDisposable
         Table = new OutboxTable(Database, memory);
         Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), contextType.Name, _time);
         Writer = new OutboxWriter(Database, handover, _time, services.GetService<ILocalTargets>, _logger);
-        Interceptors = [new DatabaseGuard(Writer, _place), new MessageNumbering()];
+        Interceptors = [new DatabaseGuard(Writer, _place), new MessageNumbering(), new RetryWatcher()];
     }
 
     internal Type ContextType { get; }

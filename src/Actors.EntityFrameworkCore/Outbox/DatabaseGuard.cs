@@ -15,7 +15,7 @@ internal sealed class DatabaseGuard(OutboxWriter writer, RelayDatabase database)
         if (FindUnchecked(eventData) is not { } context) return result;
 
         database.RequireSame(context);
-        MarkChecked(context);
+        MarkChecked(context, command);
         return result;
     }
 
@@ -28,15 +28,19 @@ internal sealed class DatabaseGuard(OutboxWriter writer, RelayDatabase database)
         if (FindUnchecked(eventData) is not { } context) return result;
 
         await database.RequireSameAsync(context, cancellationToken).ConfigureAwait(false);
-        MarkChecked(context);
+        MarkChecked(context, command);
         return result;
     }
 
-    private static void MarkChecked(DbContext context)
+    private static void MarkChecked(DbContext context, DbCommand command)
     {
-        var unsaved = ContextEvents.Find(context)!.Unsaved;
+        var messages = ContextEvents.Find(context)!;
+        var unsaved = messages.Unsaved;
         unsaved.IsDatabaseChecked = true;
-        unsaved.ChangesRows = MessageNumbering.IsNeeded(context);
+        unsaved.ChangesRows = MessageNumbering.ChangesRows(context);
+
+        // A save of one statement needs no transaction.
+        unsaved.MayCommit = command.Transaction is null && !messages.Uncommitted.IsInTransaction;
     }
 
     private static DbContext? FindUnchecked(CommandEventData command)

@@ -56,10 +56,9 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
             set.SetProperty(row => row.RetryAt, failed.RetryAt);
         }
 
-        if (change.Retried is { } retried)
+        if (change.RetriedSince is { } since)
         {
-            set.SetProperty(row => row.Id, retried.Id);
-            set.SetProperty(row => row.Since, retried.Since);
+            set.SetProperty(row => row.Since, since);
             set.SetProperty(row => row.RetryAt, (long?)null);
         }
     }

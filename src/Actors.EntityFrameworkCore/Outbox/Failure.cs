@@ -1,4 +1,3 @@
-using Actors.Commands;
 using Actors.Sagas;
 
 namespace Actors.EntityFrameworkCore;
@@ -22,14 +21,6 @@ internal sealed record Failure(string Code, string Detail)
         SagaErrorCodes.SagaIdTaken,
         "Another start has created a saga with this id, so this message has started nothing. Drop it. Give each saga its own id, or pass "
         + "dropIfStarted: true to StartSaga if a second start should do nothing.")
-    {
-        IsFinal = true,
-    };
-
-    internal static Failure OtherData { get; } = new(
-        WireNames.Of(ActorsErrorCode.RequestIdReused),
-        "EF Core has retried a transaction, and both runs have saved this command, with different data. The command of the first run has "
-        + "taken effect. Drop this one, or retry it to execute it too.")
     {
         IsFinal = true,
     };

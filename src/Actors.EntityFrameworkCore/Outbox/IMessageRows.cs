@@ -25,6 +25,6 @@ internal sealed record MessageChange
     /// <summary>Counts an attempt, and stores why it has failed and when the next one is made.</summary>
     internal (Failure Failure, long RetryAt)? Failed { get; init; }
 
-    /// <summary>Ends the delay after a failure, and gives the message this id and this time of its first attempt.</summary>
-    internal (Guid Id, long Since)? Retried { get; init; }
+    /// <summary>Ends the delay after a failure, and gives the message this time of its first attempt.</summary>
+    internal long? RetriedSince { get; init; }
 }

@@ -61,10 +61,9 @@ internal sealed class MemoryRows : IMessageRows
             row.RetryAt = failed.RetryAt;
         }
 
-        if (change.Retried is { } retried)
+        if (change.RetriedSince is { } since)
         {
-            row.Id = retried.Id;
-            row.Since = retried.Since;
+            row.Since = since;
             row.RetryAt = null;
         }
     }

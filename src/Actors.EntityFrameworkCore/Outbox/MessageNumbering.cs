@@ -1,52 +1,62 @@
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
-/// Gives messages new numbers after their save has locked the rows that it changes, and before its commit. EF Core can insert a message
-/// first, and another save can then take a higher number, but change those rows earlier.
+/// Gives messages new numbers when their transaction has locked the rows that it changes, and before its commit. EF Core can insert a
+/// message first, and another save can then take a higher number, but change those rows earlier.
 /// </summary>
 internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionInterceptor
 {
     private const int MessagesPerCommand = 100;
 
-    /// <summary>For a save in the application's transaction.</summary>
+    /// <summary>The transactions that a context was given. Others may commit them without telling it.</summary>
+    private readonly ConditionalWeakTable<DbTransaction, object> _foreign = [];
+
+    public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
+    {
+        _foreign.AddOrUpdate(result, this);
+        return result;
+    }
+
+    public ValueTask<DbTransaction> TransactionUsedAsync(
+        DbConnection connection, TransactionEventData eventData, DbTransaction result, CancellationToken cancellationToken = default)
+        => new(TransactionUsed(connection, eventData, result));
+
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        Renumber(eventData.Context!, TakeProvisional(eventData.Context));
+        Renumber(eventData.Context, TakeAfterSave(eventData.Context!));
         return result;
     }
 
     public override async ValueTask<int> SavedChangesAsync(
         SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default)
     {
-        await RenumberAsync(eventData.Context!, TakeProvisional(eventData.Context), cancellationToken).ConfigureAwait(false);
+        await RenumberAsync(eventData.Context, TakeAfterSave(eventData.Context!), cancellationToken).ConfigureAwait(false);
         return result;
     }
 
-    /// <summary>For a save that has its own transaction.</summary>
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        Renumber(eventData.Context!, ReadOfSaveInProgress(eventData.Context));
+        Renumber(eventData.Context, TakeBeforeCommit(eventData.Context));
         return result;
     }
 
     public async ValueTask<InterceptionResult> TransactionCommittingAsync(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default)
     {
-        await RenumberAsync(eventData.Context!, ReadOfSaveInProgress(eventData.Context), cancellationToken).ConfigureAwait(false);
+        await RenumberAsync(eventData.Context, TakeBeforeCommit(eventData.Context), cancellationToken).ConfigureAwait(false);
         return result;
     }
 
     /// <summary>Whether the save in progress can wait for another one's rows after it has inserted its messages.</summary>
-    internal static bool IsNeeded(DbContext context)
+    internal static bool ChangesRows(DbContext context)
     {
-        // SQLite has one writer at a time, and other providers may not take the statements.
-        if (Providers.Of(context) is not (Provider.Postgres or Provider.SqlServer or Provider.MySql)) return false;
-
         // The save has detected its changes, and must get no others.
         var tracker = context.ChangeTracker;
         var detects = tracker.AutoDetectChangesEnabled;
@@ -61,38 +71,60 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
         }
     }
 
-    private static List<long> ReadOfSaveInProgress(DbContext? context)
-        => ContextEvents.Find(context)?.Unsaved is { ChangesRows: true } unsaved ? unsaved.ReadNumbers() : [];
-
-    private static List<long> TakeProvisional(DbContext? context)
+    /// <summary>A save that is still in progress has a transaction of its own.</summary>
+    private static List<long> TakeBeforeCommit(DbContext? context) => ContextEvents.Find(context) switch
     {
-        if (ContextEvents.Find(context) is not { } messages) return [];
+        null => [],
+        { Unsaved: { ChangesRows: true } unsaved } => unsaved.ReadNumbers(),
+        var messages => messages.TakeProvisionalNumbers(),
+    };
 
-        List<long> numbers = [.. messages.ProvisionalNumbers];
-        messages.ProvisionalNumbers.Clear();
-        return numbers;
-    }
-
-    private static void Renumber(DbContext context, List<long> numbers)
+    private static void Renumber(DbContext? context, List<long> numbers)
     {
-        foreach (var some in numbers.Chunk(MessagesPerCommand)) context.Database.ExecuteSqlRaw(CommandOf(context, some));
-    }
-
-    private static async Task RenumberAsync(DbContext context, List<long> numbers, CancellationToken cancellationToken)
-    {
-        foreach (var some in numbers.Chunk(MessagesPerCommand))
+        foreach (var some in Chunk(context, numbers))
         {
-            var command = CommandOf(context, some);
-            object[] parameters = [];
-            await context.Database.ExecuteSqlRawAsync(command, parameters, cancellationToken).ConfigureAwait(false);
+            using var command = CreateCommand(context!, some);
+            context!.Database.OpenConnection();
+            try
+            {
+                command.ExecuteNonQuery();
+            }
+            finally
+            {
+                context.Database.CloseConnection();
+            }
         }
+    }
+
+    private static async Task RenumberAsync(DbContext? context, List<long> numbers, CancellationToken cancellationToken)
+    {
+        foreach (var some in Chunk(context, numbers))
+        {
+            await using var command = CreateCommand(context!, some);
+            await context!.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>SQLite has one writer at a time, and other providers may not take the statements.</summary>
+    private static IEnumerable<long[]> Chunk(DbContext? context, List<long> numbers)
+    {
+        if (context is null || numbers.Count == 0) return [];
+        return Providers.Of(context) is Provider.Postgres or Provider.SqlServer or Provider.MySql ? numbers.Chunk(MessagesPerCommand) : [];
     }
 
     /// <summary>
     /// Copies each row, because not every database can change such a number. Each statement names one key: a scan could wait for the
     /// messages of a save that waits for this one.
     /// </summary>
-    private static string CommandOf(DbContext context, long[] numbers)
+    private static DbCommand CreateCommand(DbContext context, long[] numbers)
     {
         var type = OutboxTable.RequireInModel(context);
         var table = DatabaseAddress.TableOf(context, type);
@@ -107,7 +139,19 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
             .Select(number => FormattableString.Invariant($"FROM {table} WHERE {key} = {number}"))
             .Select(row => $"INSERT INTO {table} ({columns}) SELECT {columns} {row}; DELETE {row};");
 
-        // EF Core takes the text for a format.
-        return string.Join('\n', statements).Replace("{", "{{", StringComparison.Ordinal).Replace("}", "}}", StringComparison.Ordinal);
+        var command = context.Database.GetDbConnection().CreateCommand();
+        command.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
+        command.CommandText = string.Join('\n', statements);
+        return command;
+    }
+
+    /// <summary>The commit of an ambient or a foreign transaction comes without notice, so each of its saves must do this.</summary>
+    private List<long> TakeAfterSave(DbContext context)
+    {
+        if (ContextEvents.Find(context) is not { } messages) return [];
+
+        var transaction = context.Database.CurrentTransaction;
+        var isOwn = transaction is not null && !_foreign.TryGetValue(transaction.GetDbTransaction(), out _);
+        return isOwn ? [] : messages.TakeProvisionalNumbers();
     }
 }

@@ -53,7 +53,6 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         {
             // The command has taken effect, and a purge has erased its reply.
             CommandOutcome.Purged { Refusal.Reason: not Failure.TargetPurgedCode } => null,
-            CommandOutcome.Refused { Refusal.Code: ActorsErrorCode.RequestIdReused } => Failure.OtherData,
             CommandOutcome.Refused refused => Failure.Of(refused.Refusal),
             _ => null,
         };

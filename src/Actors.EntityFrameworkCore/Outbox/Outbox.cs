@@ -39,8 +39,7 @@ public sealed partial class Outbox<TContext>
     }
 
     /// <summary>
-    /// Makes a failed message due now. After <c>message-too-old</c>, <c>target-purged</c> or <c>request-id-reused</c>, it is then delivered
-    /// as if it were new.
+    /// Makes a failed message due now. After <c>message-too-old</c> or <c>target-purged</c>, it is then delivered as if it were new.
     /// </summary>
     /// <returns>False if no failed message has this id, such as one that was delivered meanwhile.</returns>
     public async Task<bool> RetryAsync(Guid id, CancellationToken cancellationToken = default)
@@ -50,8 +49,7 @@ public sealed partial class Outbox<TContext>
         var now = _time.GetUtcNow();
         var isRenewed = message.ErrorCode == Failure.TooOld.Code || message.ErrorCode == Failure.TargetPurgedCode;
         var since = isRenewed ? now.ToUnixTimeMilliseconds() : message.Since;
-        var requestId = message.ErrorCode == Failure.OtherData.Code ? Guid.CreateVersion7() : message.Id;
-        var change = new MessageChange { Retried = (requestId, since), DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds() };
+        var change = new MessageChange { RetriedSince = since, DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds() };
         await _table.RetryAsync(message, change, cancellationToken).ConfigureAwait(false);
         await WakeAsync(message.Target, cancellationToken).ConfigureAwait(false);
         return true;
@@ -65,7 +63,7 @@ public sealed partial class Outbox<TContext>
     {
         if (await _table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not { } message) return false;
 
-        await _table.DropAsync(message, cancellationToken).ConfigureAwait(false);
+        await _table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
         _instruments.Count("dropped");
         LogDropped(_logger, id, message.Target, message.ErrorCode);
         await WakeAsync(message.Target, cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Actors.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;

@@ -63,8 +63,6 @@ public class OutboxMessage
     /// <summary>The commit of its save, while the sender holds the message. It is not stored.</summary>
     internal CommitOutcome? Commit { get; set; }
 
-    internal bool IsCommitted => Commit is { HasSucceeded: true };
-
     internal bool IsStart => Type is MessageType.Start or MessageType.DroppableStart;
 
     /// <summary>Whether the sender has said that the message may be dropped if it is late or repeated.</summary>

@@ -56,9 +56,9 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
         }
     }
 
-    /// <summary>Deletes one row. Another row with its id can have other data.</summary>
+    /// <summary>Deletes a message, with the copies that a retry has made of it.</summary>
     internal Task DeleteAsync(OutboxMessage message, CancellationToken cancellationToken)
-        => Rows.DeleteAsync(row => row.Sequence == message.Sequence && row.Id == message.Id, cancellationToken);
+        => Rows.DeleteAsync(row => row.Id == message.Id, cancellationToken);
 
     /// <summary>
     /// Stores a failure. Returns false if another process has delivered the message or set it aside, or an operator has begun it again.
@@ -67,7 +67,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     {
         var change = new MessageChange { Failed = (failure, retryAt), DueAt = failure.IsFinal ? Never : null };
         var changed = await Rows.UpdateAsync(
-            row => row.Sequence == message.Sequence && row.Id == message.Id && row.Since == message.Since && row.DueAt < Never,
+            row => row.Id == message.Id && row.Since == message.Since && row.DueAt < Never,
             change,
             cancellationToken).ConfigureAwait(false);
         if (changed == 0) return false;
@@ -93,11 +93,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     }
 
     internal Task RetryAsync(OutboxMessage message, MessageChange change, CancellationToken cancellationToken)
-        => Rows.UpdateAsync(row => row.Sequence == message.Sequence && row.Id == message.Id, change, cancellationToken);
-
-    /// <summary>Drops a failed message, with the copies that a retried save has made of it.</summary>
-    internal Task DropAsync(OutboxMessage message, CancellationToken cancellationToken)
-        => Rows.DeleteAsync(row => row.Id == message.Id, cancellationToken);
+        => Rows.UpdateAsync(row => row.Id == message.Id, change, cancellationToken);
 
     private static IQueryable<OutboxMessage> Waiting(IQueryable<OutboxMessage> rows) => rows.Where(row => row.DueAt < Never);
 

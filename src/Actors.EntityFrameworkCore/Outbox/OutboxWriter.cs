@@ -25,11 +25,10 @@ internal sealed partial class OutboxWriter(
     internal static OutboxWriter Of(DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        var options = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
-        if (options?.Interceptors?.OfType<DatabaseGuard>().FirstOrDefault() is { } guard) return guard.Writer;
+        if (FindGuard(context) is { } guard) return guard.Writer;
 
         var name = context.GetType().Name;
-        var writer = FindWithoutInterceptors(context, options?.ApplicationServiceProvider)?.Writer ?? throw new ActorsSetupException(
+        var writer = FindWithoutInterceptors(context)?.Writer ?? throw new ActorsSetupException(
             $"Nothing would deliver the messages of this {name}. Call services.AddActorsOutbox<{name}>(), give it a constructor that takes "
             + $"DbContextOptions<{name}>, and get it from the application's services.");
         writer.WarnOfOrder(context);
@@ -54,9 +53,13 @@ internal sealed partial class OutboxWriter(
         message.TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
 
         var unsaved = ContextEvents.Follow(context, handover).Unsaved;
-        var repetition = RetriedMessages.Add(message, unsaved.IsUnsaved);
-        if (repetition is { RepeatsCommit: true }) LogRepeatAfterCommit(logger, message.Target);
-        if (!unsaved.Add(message, repetition)) return;
+
+        // Without the interceptors, a retry cannot be compared with the failed run.
+        if (FindGuard(context) is null) StrategyRuns.NoteOtherWrite();
+        var admission = StrategyRuns.Admit(message, unsaved.IsUnsaved);
+        if (admission == Admission.AlreadyInContext || !unsaved.Add(message)) return;
+        if (admission == Admission.EqualsCommitted) LogRepeatAfterCommit(logger, message.Target);
+        if (admission == Admission.Repeat) LogRepeat(logger, message.Id, message.Target);
 
         var entry = context.Add(message);
         if (entry.Property(added => added.Sequence).IsTemporary || database.Reach == DatabaseReach.InMemory) return;
@@ -67,9 +70,15 @@ internal sealed partial class OutboxWriter(
             + "modelBuilder.Entity<OutboxMessage>().Property<long>(\"Sequence\").UseIdentityColumn().");
     }
 
+    private static CoreOptionsExtension? OptionsOf(DbContext context)
+        => context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
+
+    private static DatabaseGuard? FindGuard(DbContext context) => OptionsOf(context)?.Interceptors?.OfType<DatabaseGuard>().FirstOrDefault();
+
     /// <summary>No interceptor checks the saves of such a context, so its settings must name the relay's database.</summary>
-    private static ContextOutbox? FindWithoutInterceptors(DbContext context, IServiceProvider? application)
+    private static ContextOutbox? FindWithoutInterceptors(DbContext context)
     {
+        var application = OptionsOf(context)?.ApplicationServiceProvider;
         var own = application is null ? null : ContextOutbox.Find(application, context.GetType());
         if (own is null) return RunningOutboxes.Find(context);
 
@@ -111,4 +120,10 @@ internal sealed partial class OutboxWriter(
         Message = "An execution strategy runs a delegate again that has failed after its commit, so {Target} gets the same message "
             + "twice. If that is not meant, let the commit be the last thing that the delegate does.")]
     private static partial void LogRepeatAfterCommit(ILogger logger, string target);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "An execution strategy runs a delegate again whose commit has got no reply. Its outbox message {MessageId} to {Target} "
+            + "counts as a repeat, and takes effect once, even if both runs are committed.")]
+    private static partial void LogRepeat(ILogger logger, Guid messageId, string target);
 }

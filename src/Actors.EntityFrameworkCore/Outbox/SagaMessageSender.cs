@@ -13,6 +13,10 @@ namespace Actors.EntityFrameworkCore;
 internal sealed class SagaMessageSender(SagaClient sagas)
 {
     private const string SignalRefused = "signal-refused";
+
+    private const string IdUsed = "A saga with this id has other input, or was purged, so this message has started nothing. "
+        + "Drop it, and give each saga its own id.";
+
     private const string LateAdvice = "Drop the message. If such a message may be ignored, pass dropIfLate: true when you add it.";
 
     internal async Task<Failure?> StartAsync(OutboxMessage message, CancellationToken cancellationToken)
@@ -32,7 +36,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
         catch (ActorsException refused) when (refused.Code is ActorsErrorCode.SagaInputDiffers or ActorsErrorCode.Purged)
         {
             // A retry would start a second saga once the first one has expired.
-            return Failure.Final(refused.Refusal);
+            return Failure.Final(refused.Refusal with { Detail = IdUsed });
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -34,7 +35,9 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
 
         ambient.TransactionCompleted += (_, ended) =>
         {
-            if (ended.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) Complete(outcome, saved);
+            var status = ended.Transaction?.TransactionInformation.Status;
+            if (status == TransactionStatus.Committed) Complete(outcome, saved);
+            if (status == TransactionStatus.InDoubt) outcome.State = CommitState.InDoubt;
         };
     }
 
@@ -54,7 +57,8 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
     /// <summary>An interceptor can fail a commit that has succeeded. The application then knows as little as after a lost reply.</summary>
     internal void Fail(TransactionErrorEventData error)
     {
-        if (error.TransactionId == _transaction && error.Action == "Commit") _outcome.HasSucceeded = false;
+        var isOwnCommit = error.TransactionId == _transaction && error.Action == "Commit";
+        if (isOwnCommit && CommitOutcome.LeavesDoubt(error.Exception)) _outcome.State = CommitState.InDoubt;
     }
 
     private void AddToTransaction(Guid transaction, List<OutboxMessage> saved)
@@ -72,7 +76,7 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
 
     private void Complete(CommitOutcome outcome, List<OutboxMessage> messages)
     {
-        outcome.HasSucceeded = true;
+        outcome.State = CommitState.Succeeded;
         handover.Complete(messages);
     }
 }
@@ -80,6 +84,22 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
 /// <summary>What the application has learned about the commit of some messages.</summary>
 internal sealed class CommitOutcome
 {
-    /// <summary>False does not mean that it has failed: the reply can be lost.</summary>
-    internal bool HasSucceeded { get; set; }
+    internal CommitState State { get; set; }
+
+    /// <summary>The SQL standard's class 40 is a rollback, as after a deadlock, and 23 a broken constraint. 40003 means "unknown".</summary>
+    internal static bool LeavesDoubt(Exception failure)
+    {
+        if (failure is DbException { SqlState: ['4', '0', ..] or ['2', '3', ..] } answered) return answered.SqlState == "40003";
+        return failure.InnerException is not { } cause || LeavesDoubt(cause);
+    }
+}
+
+internal enum CommitState
+{
+    /// <summary>The transaction goes on, or was rolled back.</summary>
+    Open = 0,
+    Succeeded = 1,
+
+    /// <summary>The commit was sent, and has got no reply.</summary>
+    InDoubt = 2,
 }

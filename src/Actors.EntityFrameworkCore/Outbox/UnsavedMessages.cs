@@ -20,33 +20,26 @@ internal sealed class UnsavedMessages(DbContext context)
     /// <summary>Whether the save in progress updates or deletes rows, so that its messages need new numbers.</summary>
     internal bool ChangesRows { get; set; }
 
+    /// <summary>Whether the save in progress has sent what would commit it.</summary>
+    internal bool MayCommit { get; set; }
+
     /// <summary>The application can have cleared the context.</summary>
     internal bool HasAny => _all.Exists(IsUnsaved);
 
+    internal static InvalidOperationException LeftOver(OutboxMessage command) => new(
+        $"The context still has the command '{command.Name}' to {command.Target} from work that has failed, so it would be sent "
+        + "twice. Call ChangeTracker.Clear() before you repeat the work, or repeat only SaveChanges.");
+
     /// <summary>Call it before a message is added to the context. Returns false if the context has it already.</summary>
-    /// <param name="message">The message.</param>
-    /// <param name="repetition">Null unless an execution strategy runs the application's code again.</param>
     /// <exception cref="InvalidOperationException">The command is already there, from a run of the same code that has failed.</exception>
-    internal bool Add(OutboxMessage message, Repetition? repetition)
+    internal bool Add(OutboxMessage message)
     {
-        if (repetition?.Repeated is { } repeated)
-        {
-            if (IsUnsaved(repeated))
-            {
-                repeated.Body = message.Body;
-                repeated.Tags = message.Tags;
-                return false;
-            }
-
-            message.Id = repeated.Id;
-        }
-
         var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
-        if (repetition is null && IsLeftFromFailedWork(message, run)) return false;
+        if (IsLeftFromFailedWork(message, run)) return false;
 
         _all.Add(message);
         _lastOfNames[(message.Target, message.Name)] = (message, run);
-        Order(message, repetition?.Next);
+        Order(message);
 
         // This event comes before all interceptors. A pool removes its handlers.
         context.SavingChanges -= BeginSave;
@@ -68,6 +61,7 @@ internal sealed class UnsavedMessages(DbContext context)
         _countAtSave = null;
         IsDatabaseChecked = false;
         ChangesRows = false;
+        MayCommit = false;
         if (HasAny) return;
 
         ForgetSaved();
@@ -77,17 +71,10 @@ internal sealed class UnsavedMessages(DbContext context)
 
     internal bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
 
-    private void Order(OutboxMessage message, OutboxMessage? next)
+    private void Order(OutboxMessage message)
     {
         // The relay takes starts first, so they need no place in the order.
         if (message.IsStart) return;
-
-        if (next is not null)
-        {
-            message.Follows = next.Follows;
-            next.Follows = message.Id;
-            return;
-        }
 
         if (_lastOfTargets.TryGetValue(message.Target, out var previous) && IsUnsaved(previous)) message.Follows = previous.Id;
         _lastOfTargets[message.Target] = message;
@@ -103,9 +90,7 @@ internal sealed class UnsavedMessages(DbContext context)
         if (!earlier.Run.HasEndedBefore(run) && !RepeatsAbandonedSave(message)) return false;
         if (message.Type != MessageType.Command) return earlier.Message.HasSameData(message);
 
-        throw new InvalidOperationException(
-            $"The context still has the command '{message.Name}' to {message.Target} from work that has failed, so it would be sent "
-            + "twice. Call ChangeTracker.Clear() before you repeat the work, or repeat only SaveChanges.");
+        throw LeftOver(message);
     }
 
     /// <summary>

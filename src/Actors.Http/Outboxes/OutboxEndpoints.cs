@@ -1,4 +1,3 @@
-using Actors.Records;
 using Actors.Requests;
 using Actors.Security;
 using Microsoft.AspNetCore.Builder;

@@ -1,7 +1,10 @@
+using System.Data.Common;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Npgsql;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -15,6 +18,7 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
     [InlineData("new-context")]
     public async Task A_transaction_whose_commit_has_no_reply_sends_once(string how)
     {
+        await app.SaveAsync(books => books.Add(new Tariff { Id = how, Text = "" }));
         var lostReply = new LostCommitReply();
         using var instance = app.NewInstance(interceptors: lostReply);
         await using var first = NewContext(instance);
@@ -33,50 +37,99 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
         Assert.Equal(["a", "a", "b"], await app.EntriesAsync(how));
     }
 
-    [Fact]
-    public async Task A_retry_that_sends_other_data_after_a_commit_without_a_reply_waits_for_an_operator()
+    [Theory]
+    [InlineData("other-data")]
+    [InlineData("other-row")]
+    [InlineData("other-value")]
+    [InlineData("other-row-before")]
+    [InlineData("own-sql")]
+    public async Task A_retry_that_may_be_other_work_is_rolled_back_after_a_commit_without_a_reply(string how)
     {
+        await app.SaveAsync(books => books.AddRange(new Tariff { Id = $"{how} 0", Text = "" }, new Tariff { Id = $"{how} 1", Text = "" }));
         var lostReply = new LostCommitReply();
         using var instance = app.NewInstance(interceptors: lostReply);
         await using var books = NewContext(instance);
 
-        await books.Database.CreateExecutionStrategy().ExecuteAsync(() => CommitAsync(books, "other-data", $"run {lostReply.Commits}"));
-        await app.SaveAsync(later => later.SendCommand("other-data", new Append("later")));
-
-        var failed = Assert.Single(await app.FailedAsync("other-data"));
-        Assert.Equal("request-id-reused", failed.ErrorCode);
-        Assert.Equal(["run 0", "later"], await app.EntriesAsync("other-data"));
-        await app.Outbox.RetryAsync(failed.Id, Cancel);
-        Assert.Empty(await app.FailedAsync("other-data"));
-        Assert.Equal(["run 0", "later", "run 1"], await app.EntriesAsync("other-data"));
-    }
-
-    [Theory]
-    [InlineData("before-first-save")]
-    [InlineData("before-second-save")]
-    [InlineData("before-commit")]
-    public async Task A_retry_in_the_context_of_a_failed_run_sends_its_own_messages_once_and_in_order(string failure)
-    {
-        await using var books = app.NewContext();
-        var run = 0;
-
-        await books.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var working = books.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
-            run++;
+            var run = lostReply.Commits;
+            books.ChangeTracker.Clear();
             await using var transaction = await books.Database.BeginTransactionAsync(Cancel);
-            books.StartSaga(failure, new Meal("pizza"));
-            books.SendCommand(failure, new Append($"a{run}"));
-            FailOnce("before-first-save");
+            books.Update(new Tariff { Id = $"{how} {(how.Contains("row") ? run : 0)}", Text = $"{(how == "other-value" ? run : 0)}" });
+            if (how == "other-row-before") await books.SaveChangesAsync(Cancel);
+            if (how == "own-sql") await books.Lines.Where(line => line.Text == how).ExecuteDeleteAsync(Cancel);
+            books.SendCommand(how, new Append($"{(how == "other-data" ? run : 0)}"));
             await books.SaveChangesAsync(Cancel);
-            books.SendCommand(failure, new Append("b"));
-            FailOnce("before-second-save");
-            await books.SaveChangesAsync(Cancel);
-            FailOnce("before-commit");
             await transaction.CommitAsync(Cancel);
         });
 
-        Assert.Empty(await app.DropFailedAsync(failure));
-        Assert.Equal(["a2", "b"], await app.EntriesAsync(failure));
+        Assert.Contains("may have been committed", (await Assert.ThrowsAsync<InvalidOperationException>(() => working)).Message);
+        Assert.Equal(1, lostReply.Commits);
+        Assert.Empty(await app.DropFailedAsync(how));
+        Assert.Equal(["0"], await app.EntriesAsync(how));
+    }
+
+    [Fact]
+    public async Task A_retry_after_a_commit_that_the_database_has_refused_may_send_other_data()
+    {
+        using var instance = app.NewInstance(interceptors: new RefusedCommit());
+        await using var books = NewContext(instance);
+        var run = 0;
+
+        await books.Database.CreateExecutionStrategy().ExecuteAsync(() => CommitAsync(books, "refused-commit", $"run {++run}"));
+
+        Assert.Empty(await app.DropFailedAsync("refused-commit"));
+        Assert.Equal(["run 2"], await app.EntriesAsync("refused-commit"));
+    }
+
+    [Fact]
+    public async Task A_save_of_a_delegate_whose_own_commit_has_no_reply_sends_once()
+    {
+        var lostReply = new LostCommitReply();
+        using var instance = app.NewInstance(interceptors: lostReply);
+        await using var books = NewContext(instance);
+        books.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+
+        await books.Database.CreateExecutionStrategy().ExecuteAsync(() =>
+        {
+            books.ChangeTracker.Clear();
+            books.SendCommand("own-commit", new Append("a"));
+            return books.SaveChangesAsync(Cancel);
+        });
+
+        Assert.Empty(await app.DropFailedAsync("own-commit"));
+        Assert.Equal(2, lostReply.Commits);
+        Assert.Equal(["a"], await app.EntriesAsync("own-commit"));
+    }
+
+    [Theory]
+    [InlineData("before-first-save", false)]
+    [InlineData("before-second-save", false)]
+    [InlineData("before-first-save", true)]
+    [InlineData("before-second-save", true)]
+    public async Task A_command_that_a_failed_run_has_left_in_the_context_is_refused_until_that_is_cleared(string failure, bool clears)
+    {
+        var id = $"{failure}-{clears}";
+        await using var books = app.NewContext();
+        var run = 0;
+
+        var refusal = await Record.ExceptionAsync(() => books.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            run++;
+            if (clears) books.ChangeTracker.Clear();
+            await using var transaction = await books.Database.BeginTransactionAsync(Cancel);
+            books.SendCommand(id, new SetClosed(false));
+            FailOnce("before-first-save");
+            await books.SaveChangesAsync(Cancel);
+            books.SendCommand(id, new Append($"run {run}"));
+            FailOnce("before-second-save");
+            await books.SaveChangesAsync(Cancel);
+            await transaction.CommitAsync(Cancel);
+        }));
+
+        Assert.Empty(await app.DropFailedAsync(id));
+        Assert.Equal(clears ? null : true, refusal?.Message.Contains("ChangeTracker.Clear()"));
+        Assert.Equal(clears ? ["run 2"] : [], await app.EntriesAsync(id));
 
         void FailOnce(string place)
         {
@@ -115,10 +168,21 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
     private static async Task CommitAsync(Books books, string id, params string[] texts)
     {
         await using var transaction = await books.Database.BeginTransactionAsync(Cancel);
+        var tariff = await books.FindAsync<Tariff>([id], Cancel);
+        if (tariff is not null) books.Update(tariff).Entity.Text = "changed";
         books.StartSaga(id, new Meal("pizza"));
         books.SignalSaga<Deliver>(id, "accepted", new Approval("ada"));
         foreach (var text in texts) books.SendCommand(id, new Append(text));
         await books.SaveChangesAsync(Cancel);
         await transaction.CommitAsync(Cancel);
+    }
+
+    private sealed class RefusedCommit : DbTransactionInterceptor
+    {
+        private int _commits;
+
+        public override ValueTask<InterceptionResult> TransactionCommittingAsync(
+            DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken)
+            => ++_commits == 1 ? throw new PostgresException("Not serializable.", "ERROR", "ERROR", "40001") : new(result);
     }
 }

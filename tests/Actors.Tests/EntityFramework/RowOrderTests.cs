@@ -17,6 +17,8 @@ public sealed class RowOrderTests(PostgresBooks app)
     [InlineData("synchronously")]
     [InlineData("in-transaction")]
     [InlineData("in-scope")]
+    [InlineData("in-two-saves")]
+    [InlineData("in-foreign-transaction")]
     public async Task Saves_that_change_one_row_are_delivered_in_the_order_of_that_row(string how)
     {
         var id = $"row-order-{how}";
@@ -53,10 +55,29 @@ public sealed class RowOrderTests(PostgresBooks app)
         using var ambient = how == "in-scope"
             ? new TransactionScope(TransactionScopeOption.Required, options, TransactionScopeAsyncFlowOption.Enabled)
             : null;
-        await using var transaction = how == "in-transaction" ? await books.Database.BeginTransactionAsync(Cancel) : null;
+        await using var transaction = how is "in-transaction" or "in-two-saves" ? await books.Database.BeginTransactionAsync(Cancel) : null;
+        await using var foreign = how == "in-foreign-transaction" ? await UseForeignTransactionAsync(books) : null;
+        if (how == "in-two-saves") await SaveOnlyMessagesAsync(books);
         _ = how == "synchronously" ? books.SaveChanges() : await books.SaveChangesAsync(Cancel);
         transaction?.Commit();
+        foreign?.Commit();
         ambient?.Complete();
+    }
+
+    private static async Task SaveOnlyMessagesAsync(Books books)
+    {
+        var row = books.ChangeTracker.Entries<Tariff>().Single();
+        row.State = EntityState.Detached;
+        await books.SaveChangesAsync(Cancel);
+        books.Update(row.Entity);
+    }
+
+    private static async Task<DbTransaction> UseForeignTransactionAsync(Books books)
+    {
+        await books.Database.OpenConnectionAsync(Cancel);
+        var transaction = await books.Database.GetDbConnection().BeginTransactionAsync(Cancel);
+        await books.Database.UseTransactionAsync(transaction, Cancel);
+        return transaction;
     }
 
     private void UseSingleStatements(DbContextOptionsBuilder options)

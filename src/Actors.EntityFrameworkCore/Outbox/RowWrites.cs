@@ -1,0 +1,56 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Hashes of the rows that saves have written, each with its key and its new values.</summary>
+internal sealed class RowWrites
+{
+    private const int RowsMax = 10_000;
+
+    private readonly HashSet<int> _rows = [];
+
+    /// <summary>False if more may have been written.</summary>
+    internal bool IsComplete { get; set; } = true;
+
+    /// <summary>Adds the rows that a context is about to save.</summary>
+    internal void Add(DbContext context)
+    {
+        if (!IsComplete) return;
+
+        var written = context.ChangeTracker.Entries()
+            .Where(entry => entry.State is EntityState.Added or EntityState.Modified or EntityState.Deleted)
+            .Where(entry => entry.Entity is not OutboxMessage);
+        _rows.UnionWith(written.Select(HashOf).Take(RowsMax + 1));
+        IsComplete = _rows.Count <= RowsMax;
+    }
+
+    internal void Add(RowWrites other)
+    {
+        _rows.UnionWith(other._rows);
+        IsComplete &= other.IsComplete;
+    }
+
+    /// <summary>Whether the others are known to write nothing new. A context that has accepted its changes does not write them again.</summary>
+    internal bool Covers(RowWrites others) => IsComplete && others.IsComplete && _rows.IsSupersetOf(others._rows);
+
+    private static int HashOf(EntityEntry entry)
+    {
+        var hash = new HashCode();
+        hash.Add(entry.Metadata.Name);
+        hash.Add(entry.State);
+        foreach (var property in entry.Properties.Where(IsWritten))
+        {
+            hash.Add(property.Metadata.Name);
+            hash.Add(property.Metadata.GetValueComparer().GetHashCode(property.CurrentValue));
+        }
+
+        return hash.ToHashCode();
+    }
+
+    private static bool IsWritten(PropertyEntry property)
+    {
+        if (property.IsTemporary) return false;
+        return property.EntityEntry.State == EntityState.Added || property.IsModified || property.Metadata.IsPrimaryKey();
+    }
+}
