@@ -18,6 +18,12 @@ internal sealed class ActorsHealthCheck(GrainCalls calls, TimeSpan timeout) : IH
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
+        // A publisher checks in the background, and its call would start the silo beside the application's migration.
+        if (calls.Lifetime() is { IsRunning: false })
+        {
+            return new HealthCheckResult(context.Registration.FailureStatus, "Actors has not started yet, or has stopped.");
+        }
+
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(timeout);
         try

@@ -53,7 +53,7 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
         // With only one, no other service of the application can be overtaken.
         var earlier = hosted.TakeWhile(service => service is not OrleansPlace).Count(IsOfApplication);
         var mayStartEarly = MayLeaveItsPlace || earlier <= 1;
-        _host = new HostStart([.. hosted.OfType<StartupStep>()], mayStartEarly, ExecutionContext.Capture(), cancellationToken);
+        _host = new HostStart(hosted, mayStartEarly, ExecutionContext.Capture(), cancellationToken);
         MoveTo(Phase.HostStarting);
     }
 
@@ -143,18 +143,20 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
             return _start!;
         }
 
-        void Begin(object? state) => _start ??= StartAsync(host.Steps, host.Cancellation);
+        void Begin(object? state) => _start ??= StartAsync(host.Services, host.Cancellation);
     }
 
-    private Task StartAsync(IReadOnlyList<StartupStep> steps, CancellationToken cancellationToken)
+    /// <summary>Also starts those of the given services that the first calls need.</summary>
+    private Task StartAsync(IReadOnlyList<IHostedService> hosted, CancellationToken cancellationToken)
     {
         StopsLast = MayLeaveItsPlace;
         return Task.Run(RunAsync, CancellationToken.None);
 
         async Task RunAsync()
         {
-            foreach (var step in steps) await step.RunOnceAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var step in hosted.OfType<StartupStep>()) await step.RunOnceAsync(cancellationToken).ConfigureAwait(false);
             await Orleans!.StartAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var service in hosted.OfType<IEarlyService>()) await service.StartAsync(cancellationToken).ConfigureAwait(false);
             Open();
             _decided.TrySetResult();
         }
@@ -185,5 +187,5 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
     }
 
     private sealed record HostStart(
-        IReadOnlyList<StartupStep> Steps, bool MayStartEarly, ExecutionContext? Context, CancellationToken Cancellation);
+        IReadOnlyList<IHostedService> Services, bool MayStartEarly, ExecutionContext? Context, CancellationToken Cancellation);
 }

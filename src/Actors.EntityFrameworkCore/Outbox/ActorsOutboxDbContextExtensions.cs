@@ -93,7 +93,7 @@ public static class ActorsOutboxDbContextExtensions
     /// <param name="id">The saga's id.</param>
     /// <param name="signal">The signal's handle, such as a <see cref="SagaSignal{TPayload}"/> of the saga class.</param>
     /// <param name="payload">The payload, of the signal's type.</param>
-    /// <param name="dropIfLate">Whether the message is dropped if the saga has this signal or no longer takes it. Otherwise it fails.</param>
+    /// <param name="dropIfLate">Whether to drop the message if the saga has this signal or no longer takes it. Otherwise it fails.</param>
     /// <exception cref="ActorsException">The signal is invalid or too large, or the silo of this process lacks the saga.</exception>
     /// <exception cref="ArgumentException">The payload does not have the signal's type.</exception>
     public static void SignalSaga<TDefinition>(this DbContext context, string id, ISignal signal, object payload, bool dropIfLate = false)
@@ -128,7 +128,7 @@ public static class ActorsOutboxDbContextExtensions
     /// <param name="id">The saga's id.</param>
     /// <param name="name">The signal's name.</param>
     /// <param name="payload">The payload.</param>
-    /// <param name="dropIfLate">Whether the message is dropped if the saga has this signal or no longer takes it. Otherwise it fails.</param>
+    /// <param name="dropIfLate">Whether to drop the message if the saga has this signal or no longer takes it. Otherwise it fails.</param>
     /// <exception cref="ActorsException">The signal is invalid or too large, or the silo of this process lacks the saga.</exception>
     public static void SignalSaga<TDefinition>(this DbContext context, string id, string name, object payload, bool dropIfLate)
         where TDefinition : SagaDefinition
@@ -155,7 +155,7 @@ public static class ActorsOutboxDbContextExtensions
     /// <param name="id">The saga's id.</param>
     /// <param name="name">The signal's name.</param>
     /// <param name="payload">The payload as JSON text.</param>
-    /// <param name="dropIfLate">Whether the message is dropped if the saga has this signal or no longer takes it. Otherwise it fails.</param>
+    /// <param name="dropIfLate">Whether to drop the message if the saga has this signal or no longer takes it. Otherwise it fails.</param>
     /// <exception cref="ActorsException">The signal is invalid or too large.</exception>
     public static void SignalSaga(this DbContext context, string definition, string id, string name, string payload, bool dropIfLate)
         => OutboxWriter.Of(context).Add(context, Messages.Signal(definition, id, name, payload, dropIfLate));

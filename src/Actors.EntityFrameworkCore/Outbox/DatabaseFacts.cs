@@ -8,10 +8,15 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>What the contexts of an application say about their database, without a connection.</summary>
 /// <param name="Reach">How the relay gets at the messages.</param>
 /// <param name="Identity">Equal for all contexts on this database.</param>
-internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity)
+/// <param name="IsShared">Whether all contexts use one connection, which only one thread may use at a time.</param>
+internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity, bool IsShared)
 {
     /// <summary>Takes two contexts of different scopes.</summary>
-    internal static DatabaseFacts Of(DbContext one, DbContext other) => new(ReachOf(one, other), IdentityOf(one));
+    internal static DatabaseFacts Of(DbContext one, DbContext other)
+    {
+        var isShared = one.Database.IsRelational() && one.Database.GetDbConnection() == other.Database.GetDbConnection();
+        return new DatabaseFacts(ReachOf(one, isShared), IdentityOf(one), isShared);
+    }
 
     internal static object IdentityOf(DbContext context)
     {
@@ -26,7 +31,7 @@ internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity)
         return IsPrivate(context, connection) ? connection : DatabaseAddress.Of(context);
     }
 
-    private static DatabaseReach ReachOf(DbContext one, DbContext other)
+    private static DatabaseReach ReachOf(DbContext one, bool isShared)
     {
         if (Providers.Of(one) == Provider.InMemory) return DatabaseReach.InMemory;
         if (!one.Database.IsRelational())
@@ -38,7 +43,7 @@ internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity)
 
         var connection = one.Database.GetDbConnection();
         if (IsPrivate(one, connection)) return DatabaseReach.InMemory;
-        if (connection != other.Database.GetDbConnection()) return DatabaseReach.OwnConnections;
+        if (!isShared) return DatabaseReach.OwnConnections;
         return IsInMemory(one, connection) ? DatabaseReach.InMemory : DatabaseReach.None;
     }
 

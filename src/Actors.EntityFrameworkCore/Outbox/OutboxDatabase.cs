@@ -18,6 +18,9 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type type, Fun
 
     internal DatabaseReach Reach => Facts.Reach;
 
+    /// <inheritdoc cref="DatabaseFacts.IsShared"/>
+    internal bool IsShared => Facts.IsShared;
+
     private DatabaseFacts Facts => _facts ??= Inspect();
 
     public void Dispose() => _connections.Dispose();

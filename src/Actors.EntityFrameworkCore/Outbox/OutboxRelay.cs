@@ -43,6 +43,9 @@ internal sealed partial class OutboxRelay(
     /// <summary>By now the silo or the client has started, and so has a hosted service that migrates the database.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
     {
+        // The steps of a saga would use that connection beside the test's next request. So only DrainAsync delivers, while the test waits.
+        if (database.IsShared) return Task.CompletedTask;
+
         var stopping = _stopping.Token;
         using (ExecutionContext.SuppressFlow())
         {

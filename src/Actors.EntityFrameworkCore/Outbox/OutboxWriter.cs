@@ -18,6 +18,7 @@ internal sealed partial class OutboxWriter(
     OutboxDatabase database, Handover handover, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
 {
     private int _hasWarnedOfOrder;
+    private int _hasWarnedOfSharing;
 
     /// <summary>Checks the inputs and signals of sagas.</summary>
     internal LostValues LostValues { get; } = new(logger);
@@ -73,7 +74,8 @@ internal sealed partial class OutboxWriter(
     private static CoreOptionsExtension? OptionsOf(DbContext context)
         => context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
 
-    private static DatabaseGuard? FindGuard(DbContext context) => OptionsOf(context)?.Interceptors?.OfType<DatabaseGuard>().FirstOrDefault();
+    private static DatabaseGuard? FindGuard(DbContext context)
+        => OptionsOf(context)?.Interceptors?.OfType<DatabaseGuard>().FirstOrDefault();
 
     /// <summary>No interceptor checks the saves of such a context, so its settings must name the relay's database.</summary>
     private static ContextOutbox? FindWithoutInterceptors(DbContext context)
@@ -96,7 +98,12 @@ internal sealed partial class OutboxWriter(
 
     private void RequireReach(DbContext context)
     {
-        if (database.Reach != DatabaseReach.None) return;
+        if (!database.IsShared) return;
+        if (database.Reach == DatabaseReach.InMemory)
+        {
+            if (Interlocked.Exchange(ref _hasWarnedOfSharing, 1) == 0) LogHeld(logger, context.GetType().Name);
+            return;
+        }
 
         throw new ActorsSetupException(
             $"All contexts of {context.GetType().Name} share one connection, but the outbox needs connections of its own, so that it reads "
@@ -114,6 +121,13 @@ internal sealed partial class OutboxWriter(
         Message = "The options of a {Context} were built by hand, so its concurrent saves to one row can be delivered in another order. "
             + "Outside of tests, register it with AddDbContext, and pass the options of its constructor to DbContext.")]
     private static partial void LogUnordered(ILogger logger, string context);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "All contexts of {Context} share one connection, which steps and requests cannot use at the same time. So its messages "
+            + "wait until a test with WithActorsTestHost calls SettleAsync. To have them delivered at once, keep that connection open, "
+            + "but give it and the contexts a connection string such as 'Data Source=test;Mode=Memory;Cache=Shared'.")]
+    private static partial void LogHeld(ILogger logger, string context);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -31,7 +31,7 @@ internal sealed class RowWrites
         IsComplete &= other.IsComplete;
     }
 
-    /// <summary>Whether the others are known to write nothing new. A context that has accepted its changes does not write them again.</summary>
+    /// <summary>Whether the others are known to write nothing new. A context does not write accepted changes again.</summary>
     internal bool Covers(RowWrites others) => IsComplete && others.IsComplete && _rows.IsSupersetOf(others._rows);
 
     private static int HashOf(EntityEntry entry)

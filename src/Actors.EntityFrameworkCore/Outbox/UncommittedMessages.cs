@@ -86,7 +86,7 @@ internal sealed class CommitOutcome
 {
     internal CommitState State { get; set; }
 
-    /// <summary>The SQL standard's class 40 is a rollback, as after a deadlock, and 23 a broken constraint. 40003 means "unknown".</summary>
+    /// <summary>In SQL, the class 40 is a rollback, as after a deadlock, and 23 a broken constraint. 40003 means "unknown".</summary>
     internal static bool LeavesDoubt(Exception failure)
     {
         if (failure is DbException { SqlState: ['4', '0', ..] or ['2', '3', ..] } answered) return answered.SqlState == "40003";

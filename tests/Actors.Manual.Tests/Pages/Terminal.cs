@@ -34,7 +34,7 @@ internal sealed class Terminal : IDisposable
         var local = commands.Replace("localhost:7400", _server.Authority).Replace("127.0.0.1:7400", _server.Authority);
 
         // A response that is discarded must not be an error.
-        await File.WriteAllTextAsync(script, local.Replace("-o /dev/null", "--fail -o /dev/null"));
+        await File.WriteAllTextAsync(script, local.Replace("-o /dev/null", "--fail --show-error -o /dev/null"));
 
         await _shell.StandardInput.WriteLineAsync($"source '{script}' >'{output}' 2>'{errors}' </dev/null; echo done");
         await _shell.StandardInput.FlushAsync();

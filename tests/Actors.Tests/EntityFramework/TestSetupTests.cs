@@ -57,6 +57,7 @@ public sealed class TestSetupTests(SqliteBooks app) : IDisposable
 
         await OutboxSpec.SaveAsync(instance, books => books.SendCommand(id, new Append("a")));
         await OutboxSpec.SaveAsync(instance, books => books.SendCommand(id, new Append("b")));
+        if (database == "shared-connection") await DrainAsync(instance);
 
         Assert.Equal(["a", "b"], await Eventually.ReadAsync(() => app.EntriesAsync(id), entries => entries.Length == 2));
         await instance.StopAsync(Cancel);
@@ -83,7 +84,9 @@ public sealed class TestSetupTests(SqliteBooks app) : IDisposable
             await transaction.CommitAsync(Cancel);
         }
 
-        Assert.Equal(["first", "last"], await Eventually.ReadAsync(() => app.EntriesAsync(id), entries => entries.Contains("last")));
+        await DrainAsync(instance);
+
+        Assert.Equal(["first", "last"], await app.EntriesAsync(id));
         await instance.StopAsync(Cancel);
 
         Task SendAsync(string text)
@@ -91,6 +94,22 @@ public sealed class TestSetupTests(SqliteBooks app) : IDisposable
             books.SendCommand(id, new Append(text));
             return books.SaveChangesAsync(Cancel);
         }
+    }
+
+    [Fact]
+    public async Task A_shared_connection_holds_its_messages_until_the_test_settles()
+    {
+        using var shared = await StartAsync("remove-all", "shared-connection");
+        await OutboxSpec.SaveAsync(shared, books => books.SendCommand("held", new Append("held")));
+
+        using var prompt = await StartAsync("remove-all", "in-memory");
+        await OutboxSpec.SaveAsync(prompt, books => books.SendCommand("held", new Append("prompt")));
+        await Eventually.ReadAsync(() => app.EntriesAsync("held"), entries => entries.Contains("prompt"));
+        await DrainAsync(shared);
+
+        Assert.Equal(["prompt", "held"], await app.EntriesAsync("held"));
+        Assert.Single(shared.Services.GetFakeLogCollector().GetSnapshot(), line => line.Message.Contains("SettleAsync"));
+        await Task.WhenAll(shared.StopAsync(Cancel), prompt.StopAsync(Cancel));
     }
 
     [Fact]
@@ -124,6 +143,8 @@ public sealed class TestSetupTests(SqliteBooks app) : IDisposable
         Assert.Contains("connection string", refusal.Message);
         await instance.StopAsync(Cancel);
     }
+
+    private static Task DrainAsync(IHost instance) => instance.Services.GetRequiredService<IPendingWork>().DrainAsync(Cancel);
 
     private static DbContextOptions<Books> Build(Action<DbContextOptionsBuilder> use)
     {

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
+using Actors.Commands;
 using Actors.Entities;
 using Actors.Entities.Counters;
 using Actors.Leaders;
 using Actors.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -136,6 +138,34 @@ public sealed class HostedServiceTests
         await app.StopAsync(Cancel);
     }
 
+    [Fact]
+    public async Task A_service_can_query_an_index_of_a_new_store()
+    {
+        var builder = Create("0.6");
+        builder.Services.AddHostedService<Seeder>();
+        builder.AddActorsServer(actors => actors.UseMemory().AddEntity<Seed>());
+        await using var app = builder.Build();
+
+        await app.StartAsync(Cancel);
+
+        Assert.Equal(0, app.Services.GetServices<IHostedService>().OfType<Seeder>().Single().Found);
+        await app.StopAsync(Cancel);
+    }
+
+    [Fact]
+    public async Task A_health_check_does_not_start_the_silo_before_a_migration()
+    {
+        var builder = Create("0.6");
+        builder.Services.AddHostedService<Publisher>().AddHostedService<Migration>().AddHealthChecks().AddActors();
+        builder.AddActorsServer(actors => actors.UseMemory());
+        await using var app = builder.Build();
+
+        await app.StartAsync(Cancel);
+
+        Assert.False(app.Services.GetServices<IHostedService>().OfType<Migration>().Single().HasMetSilo);
+        await app.StopAsync(Cancel);
+    }
+
     private static WebApplicationBuilder Create(string? defaults)
     {
         var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0", "--hostBuilder:reloadConfigOnChange=false"]);
@@ -189,6 +219,36 @@ public sealed class HostedServiceTests
     {
         protected override Task ExecuteAsync(CancellationToken stoppingToken) => CallAsync(services);
     }
+
+    private sealed class Publisher(HealthCheckService health) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => health.CheckHealthAsync(cancellationToken);
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    private sealed class Seeder(ActorsClient actors) : IHostedService
+    {
+        internal long? Found { get; private set; }
+
+        public async Task StartAsync(CancellationToken cancellationToken)
+            => Found = (await actors.Entities.Query<Seed>().Where(seed => seed.Size > 0).CountAsync(cancellationToken)).Count;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    [Entity("seed"), Indexed(nameof(SeedState.Size))]
+    private sealed class Seed : Entity<SeedState>, IHandle<Grow>
+    {
+        public HandlerResult Handle(Grow command) => Update(new SeedState { Size = State.Size + 1 });
+    }
+
+    private sealed record SeedState
+    {
+        public int Size { get; init; }
+    }
+
+    private sealed record Grow : ICommand<Seed>;
 
     private sealed class Idle : ILeaderService
     {

@@ -7,7 +7,7 @@ namespace Actors.Entities.Queries;
 /// <summary>Builds, repairs and removes indexes in the background. Every silo does this for every database.</summary>
 internal sealed partial class IndexService(
     StoreListings listings, StoreRecords store, IndexCatalog catalog, TimeProvider time, ILogger<IndexService> logger)
-    : PeriodicService("maintain the indexes", Pauses, logger)
+    : PeriodicService("maintain the indexes", Pauses, logger), IEarlyService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LogPeriod = TimeSpan.FromMinutes(1);
@@ -19,10 +19,12 @@ internal sealed partial class IndexService(
     private readonly TaskCompletionSource[] _firstRounds =
         [.. (listings.Entries?.Databases ?? []).Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))];
 
+    private int _starts;
+
     /// <summary>Waits for the first steps, so that a small store has its indexes when its silo is ready.</summary>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        await base.StartAsync(cancellationToken);
+        if (Interlocked.Increment(ref _starts) == 1) await base.StartAsync(cancellationToken);
         if (catalog.Indexed.Count == 0) return;
         await Task.WhenAll(_firstRounds.Select(round => round.Task)).WaitAsync(StartDelayMax, Pauses, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
