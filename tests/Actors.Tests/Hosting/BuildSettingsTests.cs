@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Actors.Hosting;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
@@ -45,6 +46,24 @@ public sealed class BuildSettingsTests
         var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => app.StartAsync(Cancel));
 
         Assert.Contains("JsonSerializerIsReflectionEnabledByDefault", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_package_hides_the_store_from_dotnet_watch()
+    {
+        using var folder = new TempFolder();
+        var props = Path.Combine(Repository.Root, "src", "Actors.Storage.Sqlite", "buildTransitive", "Actors.Storage.Sqlite.props");
+        var project = $"""<Project Sdk="Microsoft.NET.Sdk.Web"><Import Project="{props}" /></Project>""";
+        await File.WriteAllTextAsync(folder.Combine("App.csproj"), project, Cancel);
+        var data = Directory.CreateDirectory(folder.Combine("data")).FullName;
+        foreach (var name in (string[])["actors.db", "actors.db-wal", "seed.csv"]) File.Create(Path.Combine(data, name)).Dispose();
+
+        string[] arguments = ["msbuild", folder.Combine("App.csproj"), "-getItem:None", "-p:DotNetWatchBuild=true", "-nodeReuse:false"];
+        using var msbuild = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
+        var items = await msbuild.StandardOutput.ReadToEndAsync(Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        Assert.Contains("seed.csv", items, StringComparison.Ordinal);
+        Assert.DoesNotContain("actors.db", items, StringComparison.Ordinal);
     }
 
     private static WebApplicationBuilder Create(TempFolder folder)
