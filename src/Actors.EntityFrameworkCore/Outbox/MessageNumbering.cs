@@ -15,12 +15,12 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
 {
     private const int MessagesPerCommand = 100;
 
-    /// <summary>The transactions that a context was given. Others may commit them without telling it.</summary>
-    private readonly ConditionalWeakTable<DbTransaction, object> _foreign = [];
+    /// <summary>The last transaction that each context was given. Others may commit it without telling the context.</summary>
+    private readonly ConditionalWeakTable<DbContext, StrongBox<Guid>> _foreign = [];
 
     public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
-        _foreign.AddOrUpdate(result, this);
+        if (eventData.Context is { } context) _foreign.AddOrUpdate(context, new StrongBox<Guid>(eventData.TransactionId));
         return result;
     }
 
@@ -151,7 +151,7 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
         if (ContextEvents.Find(context) is not { } messages) return [];
 
         var transaction = context.Database.CurrentTransaction;
-        var isOwn = transaction is not null && !_foreign.TryGetValue(transaction.GetDbTransaction(), out _);
-        return isOwn ? [] : messages.TakeProvisionalNumbers();
+        var isForeign = _foreign.TryGetValue(context, out var given) && given.Value == transaction?.TransactionId;
+        return transaction is null || isForeign ? messages.TakeProvisionalNumbers() : [];
     }
 }

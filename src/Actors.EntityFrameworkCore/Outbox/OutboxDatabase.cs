@@ -57,7 +57,9 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type type, Fun
             await using var scope = scopes.CreateAsyncScope();
             var registered = FindContext(scope.ServiceProvider);
             await using var created = registered is null ? CreateContext(scope.ServiceProvider) : null;
-            return await use(registered ?? created!).ConfigureAwait(false);
+            var context = registered ?? created!;
+            using var unpooled = UnpooledSqlite.Begin(context);
+            return await use(context).ConfigureAwait(false);
         }
         finally
         {

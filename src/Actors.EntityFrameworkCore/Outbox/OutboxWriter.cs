@@ -126,7 +126,8 @@ internal sealed partial class OutboxWriter(
         Level = LogLevel.Warning,
         Message = "All contexts of {Context} share one connection, which steps and requests cannot use at the same time. So its messages "
             + "wait until a test with WithActorsTestHost calls SettleAsync. To have them delivered at once, keep that connection open, "
-            + "but give it and the contexts a connection string such as 'Data Source=test;Mode=Memory;Cache=Shared'.")]
+            + "but give it and the contexts the connection string 'Data Source=NAME;Mode=Memory;Cache=Shared', with a new name for "
+            + "each factory.")]
     private static partial void LogHeld(ILogger logger, string context);
 
     [LoggerMessage(

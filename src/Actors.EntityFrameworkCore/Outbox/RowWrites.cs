@@ -20,9 +20,10 @@ internal sealed class RowWrites
 
         var written = context.ChangeTracker.Entries()
             .Where(entry => entry.State is EntityState.Added or EntityState.Modified or EntityState.Deleted)
-            .Where(entry => entry.Entity is not OutboxMessage);
-        _rows.UnionWith(written.Select(HashOf).Take(RowsMax + 1));
-        IsComplete = _rows.Count <= RowsMax;
+            .Where(entry => entry.Entity is not OutboxMessage)
+            .ToList();
+        IsComplete = _rows.Count + written.Count <= RowsMax && written.TrueForAll(IsComparable);
+        if (IsComplete) _rows.UnionWith(written.Select(HashOf));
     }
 
     internal void Add(RowWrites other)
@@ -34,12 +35,19 @@ internal sealed class RowWrites
     /// <summary>Whether the others are known to write nothing new. A context does not write accepted changes again.</summary>
     internal bool Covers(RowWrites others) => IsComplete && others.IsComplete && _rows.IsSupersetOf(others._rows);
 
+    /// <summary>A row whose key the database generates is a new one in each run. A complex collection has no single value.</summary>
+    private static bool IsComparable(EntityEntry entry)
+    {
+        if (entry.Properties.Any(property => property.IsTemporary)) return false;
+        return !entry.Metadata.GetFlattenedComplexProperties().Any(property => property.IsCollection);
+    }
+
     private static int HashOf(EntityEntry entry)
     {
         var hash = new HashCode();
         hash.Add(entry.Metadata.Name);
         hash.Add(entry.State);
-        foreach (var property in entry.Properties.Where(IsWritten))
+        foreach (var property in entry.Metadata.GetFlattenedProperties().Select(entry.Property).Where(IsWritten))
         {
             hash.Add(property.Metadata.Name);
             hash.Add(property.Metadata.GetValueComparer().GetHashCode(property.CurrentValue));
@@ -49,8 +57,5 @@ internal sealed class RowWrites
     }
 
     private static bool IsWritten(PropertyEntry property)
-    {
-        if (property.IsTemporary) return false;
-        return property.EntityEntry.State == EntityState.Added || property.IsModified || property.Metadata.IsPrimaryKey();
-    }
+        => property.EntityEntry.State == EntityState.Added || property.IsModified || property.Metadata.IsPrimaryKey();
 }

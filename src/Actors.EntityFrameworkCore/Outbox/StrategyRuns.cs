@@ -59,9 +59,8 @@ internal sealed class StrategyRuns
 
     private void Enter(int number)
     {
-        // The application uses the strategy for other work, or goes on after a commit.
-        var hasEnded = _current.Messages is [.., { Commit.State: not CommitState.Open }];
-        if (number < _current.Number || (number == 0 && hasEnded))
+        // The application uses the strategy for other work.
+        if (number < _current.Number)
         {
             _earlier = new EarlierRuns();
             _current = new Run(number);
@@ -75,6 +74,8 @@ internal sealed class StrategyRuns
 
     private Admission Decide(OutboxMessage message, Predicate<OutboxMessage> isUnsaved)
     {
+        if (_current.Messages is [.., { Commit.State: not CommitState.Open }]) GoOnAfterCommit();
+
         var isCommand = message.Type == MessageType.Command;
         if (_earlier.FindLeftOver(message, isUnsaved) is { } leftOver)
         {
@@ -97,6 +98,14 @@ internal sealed class StrategyRuns
 
         _current.Messages.Add(message);
         return admission;
+    }
+
+    /// <summary>The delegate is a loop or handles a failure, or the application uses the strategy for other work.</summary>
+    private void GoOnAfterCommit()
+    {
+        // What follows a commit in doubt cannot be told from the work of that commit.
+        if (_current.Messages.Exists(message => message.Commit?.State == CommitState.InDoubt)) _current.Writes.IsComplete = false;
+        else if (_current.Number == 0) _current = new Run(0);
     }
 
     /// <summary>A worker that has gone on to its next job can send an equal command. Only the rows tell it from a repeat.</summary>

@@ -23,7 +23,7 @@ internal sealed class Books(DbContextOptions options) : DbContext(options)
         modelBuilder.AddActorsOutbox().AddActorsReceipts().Entity<Line>();
 
         // EF Core sorts the statements of a save by their tables, so this one comes after the outbox.
-        modelBuilder.Entity<Tariff>().ToTable("tariffs");
+        modelBuilder.Entity<Tariff>().ToTable("tariffs").ComplexProperty(tariff => tariff.Price);
     }
 
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
@@ -42,7 +42,11 @@ internal sealed class Tariff
     public required string Id { get; set; }
 
     public required string Text { get; set; }
+
+    public Price Price { get; set; } = new(Cents: 0);
 }
+
+internal sealed record Price(int Cents);
 
 [Entity("journal")]
 internal sealed class Journal : Entity<JournalState>, IHandle<Append>, IHandle<SetClosed>

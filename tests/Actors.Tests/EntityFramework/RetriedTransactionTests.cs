@@ -43,6 +43,8 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
     [InlineData("other-value")]
     [InlineData("other-row-before")]
     [InlineData("own-sql")]
+    [InlineData("other-complex-value")]
+    [InlineData("generated-key")]
     public async Task A_retry_that_may_be_other_work_is_rolled_back_after_a_commit_without_a_reply(string how)
     {
         await app.SaveAsync(books => books.AddRange(new Tariff { Id = $"{how} 0", Text = "" }, new Tariff { Id = $"{how} 1", Text = "" }));
@@ -56,6 +58,8 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
             books.ChangeTracker.Clear();
             await using var transaction = await books.Database.BeginTransactionAsync(Cancel);
             books.Update(new Tariff { Id = $"{how} {(how.Contains("row") ? run : 0)}", Text = $"{(how == "other-value" ? run : 0)}" });
+            if (how == "other-complex-value") books.ChangeTracker.Entries<Tariff>().Single().Entity.Price = new Price(run);
+            if (how == "generated-key") books.Lines.Add(new Line { Text = how });
             if (how == "other-row-before") await books.SaveChangesAsync(Cancel);
             if (how == "own-sql") await books.Lines.Where(line => line.Text == how).ExecuteDeleteAsync(Cancel);
             books.SendCommand(how, new Append($"{(how == "other-data" ? run : 0)}"));
@@ -67,6 +71,29 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
         Assert.Equal(1, lostReply.Commits);
         Assert.Empty(await app.DropFailedAsync(how));
         Assert.Equal(["0"], await app.EntriesAsync(how));
+    }
+
+    [Fact]
+    public async Task A_delegate_that_saves_a_note_of_its_failure_sends_once()
+    {
+        using var instance = app.NewInstance(interceptors: new LostCommitReply());
+        await using var books = NewContext(instance);
+
+        await books.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            try
+            {
+                await CommitAsync(books, "noted", "a");
+            }
+            catch (NpgsqlException)
+            {
+                await app.SaveAsync(log => log.Add(new Tariff { Id = "note", Text = "failed" }));
+                throw;
+            }
+        });
+
+        Assert.Empty(await app.DropFailedAsync("noted"));
+        Assert.Equal(["a"], await app.EntriesAsync("noted"));
     }
 
     [Fact]

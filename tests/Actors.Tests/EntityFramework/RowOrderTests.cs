@@ -18,6 +18,7 @@ public sealed class RowOrderTests(PostgresBooks app)
     [InlineData("in-transaction")]
     [InlineData("in-scope")]
     [InlineData("in-two-saves")]
+    [InlineData("in-two-saves-after-foreign")]
     [InlineData("in-foreign-transaction")]
     public async Task Saves_that_change_one_row_are_delivered_in_the_order_of_that_row(string how)
     {
@@ -55,9 +56,17 @@ public sealed class RowOrderTests(PostgresBooks app)
         using var ambient = how == "in-scope"
             ? new TransactionScope(TransactionScopeOption.Required, options, TransactionScopeAsyncFlowOption.Enabled)
             : null;
-        await using var transaction = how is "in-transaction" or "in-two-saves" ? await books.Database.BeginTransactionAsync(Cancel) : null;
+        if (how == "in-two-saves-after-foreign")
+        {
+            // Npgsql uses the same object for the next transaction of the connection.
+            await using var earlier = await UseForeignTransactionAsync(books);
+            await books.Database.UseTransactionAsync(null, Cancel);
+        }
+
+        var savesTwice = how.StartsWith("in-two-saves", StringComparison.Ordinal);
+        await using var transaction = how == "in-transaction" || savesTwice ? await books.Database.BeginTransactionAsync(Cancel) : null;
         await using var foreign = how == "in-foreign-transaction" ? await UseForeignTransactionAsync(books) : null;
-        if (how == "in-two-saves") await SaveOnlyMessagesAsync(books);
+        if (savesTwice) await SaveOnlyMessagesAsync(books);
         _ = how == "synchronously" ? books.SaveChanges() : await books.SaveChangesAsync(Cancel);
         transaction?.Commit();
         foreign?.Commit();

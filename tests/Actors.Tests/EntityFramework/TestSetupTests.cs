@@ -113,6 +113,23 @@ public sealed class TestSetupTests(SqliteBooks app) : IDisposable
     }
 
     [Fact]
+    public async Task The_relay_leaves_no_connection_in_the_pool_of_a_file_that_a_test_may_delete()
+    {
+        using var instance = app.NewInstance(options => options.UseSqlite($"Data Source={_folder.Combine("again.db")}"));
+        var relay = ContextOutbox.Find(instance.Services, typeof(Books))!.Database;
+        using var scope = instance.Services.CreateScope();
+        var database = scope.ServiceProvider.GetRequiredService<Books>().Database;
+        await database.EnsureCreatedAsync(Cancel);
+
+        var connectionString = await relay.UseOpenAsync(
+            books => Task.FromResult(books.Database.GetDbConnection().ConnectionString), Cancel);
+        await database.EnsureDeletedAsync(Cancel);
+
+        // Only a race between two threads brings a connection to the deleted file back into the pool.
+        Assert.False(new SqliteConnectionStringBuilder(connectionString).Pooling);
+    }
+
+    [Fact]
     public async Task A_message_in_memory_can_fail_and_be_dropped()
     {
         using var instance = await StartAsync("remove-all", "in-memory");

@@ -7,6 +7,9 @@ import { encode } from '../lib/route.js';
 import { Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 
+/** @typedef {{ id: string, target: string, name: string, attempts: number, code: string, detail?: string }} FailedMessage */
+/** @typedef {{ name: string, answering: boolean, failed: number, reportedAt: string, messages: FailedMessage[] }} Outbox */
+
 const path = '/v1/outboxes';
 
 export const silenceAdvice = 'Start its application. If that runs, see its log, and check its database.';
@@ -23,15 +26,17 @@ export function Outboxes() {
     <${Problem} problem=${problem} />
     ${isLoading && html`<${Loading} />`}
     ${data?.items.length === 0 && html`<p class="soft">No outbox has reported a failed message.</p>`}
-    ${data?.items.map(outbox => html`<section class="block" key=${outbox.name}><h2>${outbox.name}</h2>
+    ${data?.items.map((/** @type {Outbox} */ outbox) => html`<section class="block" key=${outbox.name}><h2>${outbox.name}</h2>
       <${outbox.answering ? Messages : Silence} outbox=${outbox} /></section>`)}
     <${ApiCall} path=${path} />
   </article>`;
 }
 
+/** @param {{ outbox: Outbox }} props */
 const Silence = ({ outbox: { failed, reportedAt } }) => html`<p class="problem"><strong>The outbox does not answer.</strong>
   ${' '}At <${Time} at=${reportedAt} />, it had failed messages: ${failed.toLocaleString('en')}. ${silenceAdvice}</p>`;
 
+/** @param {{ outbox: Outbox }} props */
 const Messages = ({ outbox: { name, failed, messages } }) => html`
   ${failed > messages.length && html`<p class="soft">The oldest ${messages.length} of ${failed.toLocaleString('en')}.</p>`}
   <${DetailsTable} label=${`Failed messages of ${name}`}>
@@ -44,9 +49,14 @@ const retryRisks = new Map([
   ['target-purged', 'The target was purged. The message can create it again.'],
 ]);
 
+/** @param {{ outbox: string, message: FailedMessage }} props */
 function Message({ outbox, message: { id, target, name, attempts, code, detail } }) {
   const needs = `outboxes:operate:${outbox}`;
   const subject = name ? `${name} to ${target}` : `the start of ${target}`;
+  /**
+   * @param {string} verb
+   * @param {{ text: unknown, button: string, isDangerous: boolean, done: string }} options
+   */
   const act = (verb, options) => () => confirmAction({
     ...options,
     title: `${options.button} ${subject}`,
