@@ -1,8 +1,6 @@
 using System.Net;
-using Actors.Entities;
 using Actors.Feed;
 using Actors.Records;
-using Actors.Sagas;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
