@@ -100,7 +100,7 @@ internal sealed class ReceiptTable(
 
     internal static StepOutcome OutcomeOf(int status, string text) => (status, text) switch
     {
-        (>= 200 and <= 299, _) => StepOutcome.Executed,
+        ( >= 200 and <= 299, _) => StepOutcome.Executed,
         (_, UndoneText) => StepOutcome.Undone,
         _ => StepOutcome.Refused,
     };
