@@ -9,6 +9,11 @@ internal interface ILocalTargets
 
     Refusal? CheckStart(string definition, string id, string input);
 
+    /// <param name="name">The job's name.</param>
+    /// <param name="id">The job's id.</param>
+    /// <param name="input">The input as JSON text; null to check only the name.</param>
+    Refusal? CheckJob(string name, string id, string? input);
+
     Refusal? CheckSignal(string definition, string name, string payload);
 
     Refusal? CheckCommand(string type, string command, string body);

@@ -73,6 +73,14 @@ public sealed record StartSaga
     [Id(3)]
     internal bool IsEvent { get; init; }
 
+    /// <summary>When the work is due: the time of a job, or of a schedule's occurrence. The saga does nothing before. Null: now.</summary>
+    [Id(4)]
+    internal DateTimeOffset? DueAt { get; init; }
+
+    /// <summary>Whether the caller enqueues a job, so that a saga with its name must not be started.</summary>
+    [Id(5)]
+    internal bool IsJob { get; init; }
+
     [Obsolete("Use SagaRules.TagsMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public const int TagsMax = SagaRules.TagsMax;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -142,6 +143,22 @@ public sealed record SagaDescription
     /// <summary>The tag that all children of this saga have, so that a list finds them; null if it has started none.</summary>
     [Id(51)]
     public string? ChildTag { get; init; }
+
+    /// <summary>The context of the request that started the saga; null if it was empty, or the saga was purged.</summary>
+    [Id(70)]
+    public ActorsContext? Context { get; init; }
+
+    /// <summary>The time of the occurrence or the job that the saga was started for; null if it was due at its start.</summary>
+    [Id(71)]
+    public DateTimeOffset? DueAt { get; init; }
+
+    /// <summary>If the saga is a job, its status as a job; otherwise null.</summary>
+    [Id(72)]
+    internal JobStatus? JobStatus { get; init; }
+
+    /// <summary>What a job has last reported; null if it has not.</summary>
+    [Id(73)]
+    internal JobProgress? Progress { get; init; }
 
     /// <summary>The locks that the saga holds or waits for.</summary>
     public ImmutableArray<SagaLock> Locks

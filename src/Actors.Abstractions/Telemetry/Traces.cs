@@ -13,8 +13,12 @@ internal static class Traces
     internal static string? Current
         => IsListened && Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
 
-    /// <summary>Takes the rest of the calling async method out of the trace of whoever has started it.</summary>
-    internal static void Leave() => Activity.Current = null;
+    /// <summary>Takes the rest of the calling async method out of the trace and the context of whoever has started it.</summary>
+    internal static void Leave()
+    {
+        Activity.Current = null;
+        ActorsContext.Empty.Enter();
+    }
 
     /// <summary>Starts a span in a stored trace; null if there is none, or no listener.</summary>
     internal static Activity? Continue(string? trace, string operation, string subject, ActivityKind kind)

@@ -10,6 +10,8 @@ internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas)
     public Refusal? CheckStart(string definition, string id, string input)
         => sagas.Newest(definition) is { } saga ? saga.ReadInput(id, input).Refusal : sagas.RefuseUnknown(definition);
 
+    public Refusal? CheckJob(string name, string id, string? input) => input is null ? CheckSaga(name) : CheckStart(name, id, input);
+
     public Refusal? CheckSignal(string definition, string name, string payload)
     {
         if (sagas.Newest(definition) is not { } newest) return sagas.RefuseUnknown(definition);

@@ -1,0 +1,153 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Actors;
+
+/// <summary>
+/// A few named values, such as the tenant and the user, that travel with all work that a request causes. Actors stores them with each
+/// job, saga, message, schedule and event, and makes them current again when it calls the application's code.
+/// </summary>
+/// <example>
+/// <code>
+/// using (ActorsContext.Set("tenant", tenant.Id)) await next(http);
+/// </code>
+/// </example>
+[JsonConverter(typeof(Converter)), GenerateSerializer, Immutable, Alias("Actors.ActorsContext")]
+[SuppressMessage("Naming", "CA1710", Justification = "The name says what it is for, and not how it is read.")]
+public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquatable<ActorsContext>
+{
+    internal const int ValuesMax = 16;
+    internal const int NameLengthMax = 64;
+    internal const int BytesMax = 1024;
+
+    // A plain text, because every build in the cluster must be able to read it.
+    private const string RequestKey = "actors-context";
+
+    [Id(0)]
+    private readonly ImmutableSortedDictionary<string, string> _values;
+
+    private ActorsContext(ImmutableSortedDictionary<string, string> values) => _values = values;
+
+    /// <summary>The context without values.</summary>
+    public static ActorsContext Empty { get; } = new(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
+
+    /// <summary>The context of the running code. It flows into async calls and into calls of grains.</summary>
+    public static ActorsContext Current => RequestContext.Get(RequestKey) is string json ? Parse(json) : Empty;
+
+    /// <inheritdoc/>
+    public int Count => _values.Count;
+
+    /// <inheritdoc/>
+    public IEnumerable<string> Keys => _values.Keys;
+
+    /// <inheritdoc/>
+    public IEnumerable<string> Values => _values.Values;
+
+    /// <summary>Returns a value.</summary>
+    /// <exception cref="KeyNotFoundException">The context has no such value.</exception>
+    public string this[string key] => _values.TryGetValue(key, out var value) ? value : throw Missing(key);
+
+    /// <summary>Sets a value in <see cref="Current"/>, until the result is disposed or the calling async method ends.</summary>
+    /// <param name="name">1 to 64 letters, digits, '-', '_' and '.'. Case matters.</param>
+    /// <param name="value">The value, or null to remove it. It is stored and logged, so it must not be a secret.</param>
+    /// <exception cref="ArgumentException">The name is invalid, or the context would have more than 16 values or 1,024 bytes.</exception>
+    public static IDisposable Set(string name, string? value)
+    {
+        var before = Current;
+        before.With(name, value).Enter();
+        return new Scope(before);
+    }
+
+    /// <inheritdoc/>
+    public bool ContainsKey(string key) => _values.ContainsKey(key);
+
+    /// <inheritdoc/>
+    public bool TryGetValue(string key, [MaybeNullWhen(false)] out string value) => _values.TryGetValue(key, out value);
+
+    /// <inheritdoc/>
+    public IEnumerator<KeyValuePair<string, string>> GetEnumerator() => _values.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <inheritdoc/>
+    public bool Equals(ActorsContext? other) => other is not null && _values.SequenceEqual(other._values);
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => Equals(obj as ActorsContext);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => _values.Aggregate(0, (hash, entry) => HashCode.Combine(hash, entry.Key, entry.Value));
+
+    /// <summary>Returns the values as a JSON object.</summary>
+    public override string ToString() => JsonSerializer.Serialize(_values, ContextJson.Default.ImmutableSortedDictionaryStringString);
+
+    /// <summary>Makes this the context of everything that the calling async method does from now on.</summary>
+    internal void Enter()
+    {
+        if (Count == 0) RequestContext.Remove(RequestKey);
+        else RequestContext.Set(RequestKey, ToString());
+    }
+
+    /// <exception cref="ArgumentException">The name is invalid, or the context would be too large.</exception>
+    internal ActorsContext With(string name, string? value)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (name.Length is 0 or > NameLengthMax || !name.All(IsNameCharacter))
+        {
+            throw new ArgumentException($"Invalid name of a context value. Use 1 to {NameLengthMax} letters, digits, '-', '_' and '.'.");
+        }
+
+        var values = value is null ? _values.Remove(name) : _values.SetItem(name, value);
+        var bytes = values.Sum(entry => entry.Key.Length + (long)Encoding.UTF8.GetByteCount(entry.Value));
+        if (values.Count <= ValuesMax && bytes <= BytesMax) return new ActorsContext(values);
+        throw new ArgumentException(
+            $"With '{name}', the context would have {values.Count} values and {bytes} bytes. Use at most {ValuesMax} values and "
+            + $"{BytesMax} bytes. Put only ids into the context, and look up the rest.");
+    }
+
+    private static bool IsNameCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.';
+
+    private static ActorsContext Parse(string json) => Of(JsonSerializer.Deserialize(json, ContextJson.Default.DictionaryStringString));
+
+    private static ActorsContext Of(Dictionary<string, string>? values)
+        => values is null ? Empty : values.Aggregate(Empty, (context, entry) => context.With(entry.Key, entry.Value));
+
+    private KeyNotFoundException Missing(string name)
+    {
+        var present = Count == 0 ? "It is empty" : $"It has {string.Join(", ", Keys.Select(key => $"'{key}'"))}";
+        return new KeyNotFoundException(
+            $"The context has no value '{name}'. {present}. Call ActorsContext.Set before the work is started, or use TryGetValue.");
+    }
+
+    private sealed class Scope(ActorsContext before) : IDisposable
+    {
+        public void Dispose() => before.Enter();
+    }
+
+    /// <summary>Writes the names as they are, whichever naming policy the options have.</summary>
+    private sealed class Converter : JsonConverter<ActorsContext>
+    {
+        public override ActorsContext Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            try
+            {
+                return Of(JsonSerializer.Deserialize(ref reader, ContextJson.Default.DictionaryStringString));
+            }
+            catch (ArgumentException invalid)
+            {
+                throw new JsonException(invalid.Message, invalid);
+            }
+        }
+
+        public override void Write(Utf8JsonWriter writer, ActorsContext value, JsonSerializerOptions options)
+            => JsonSerializer.Serialize(writer, value._values, ContextJson.Default.ImmutableSortedDictionaryStringString);
+    }
+}
+
+[JsonSerializable(typeof(Dictionary<string, string>))]
+[JsonSerializable(typeof(ImmutableSortedDictionary<string, string>))]
+internal sealed partial class ContextJson : JsonSerializerContext;

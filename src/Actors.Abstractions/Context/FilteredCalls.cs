@@ -1,0 +1,48 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors;
+
+/// <summary>Calls the application's code within its filters. Only the code decides whether the call has succeeded.</summary>
+internal static class FilteredCalls
+{
+    /// <summary>Makes the call's context current, and runs the filters around the code.</summary>
+    /// <param name="services">The services of this call.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="code">Resolves the application's service, and calls it.</param>
+    /// <exception cref="InvalidOperationException">A filter has not proceeded exactly once.</exception>
+    internal static async Task RunAsync(IServiceProvider services, ActorsCall call, Func<Task> code)
+    {
+        call.Context.Enter();
+        var filters = services.GetServices<IActorsFilter>();
+        var outermost = filters.Reverse().Aggregate(code, (inner, filter) => () => RunAsync(filter, call, inner));
+        await outermost().ConfigureAwait(false);
+    }
+
+    private static async Task RunAsync(IActorsFilter filter, ActorsCall call, Func<Task> inner)
+    {
+        var calls = 0;
+        Task? running = null;
+        try
+        {
+            await filter.InvokeAsync(call, Proceed).ConfigureAwait(false);
+        }
+        finally
+        {
+            // A filter that does not await the code must not end its scope, or let the next attempt overlap it.
+            if (running is not null) await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // A filter that skips the code, or catches its exception, would have the work count as done.
+        await (running ?? throw Mistake(filter, "has returned without calling 'proceed'. To reject a call, throw")).ConfigureAwait(false);
+
+        Task Proceed()
+        {
+            if (Interlocked.Increment(ref calls) > 1) throw Mistake(filter, "has called 'proceed' twice. Actors repeats a failed call");
+            return running = StartAsync();
+        }
+
+        async Task StartAsync() => await inner().ConfigureAwait(false);
+    }
+
+    private static InvalidOperationException Mistake(IActorsFilter filter, string what) => new($"The filter {filter.GetType().Name} {what}.");
+}

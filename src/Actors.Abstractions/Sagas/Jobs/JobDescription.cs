@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using Actors.Sagas;
+
+namespace Actors.Jobs;
+
+/// <summary>A job with its status.</summary>
+public sealed record JobDescription
+{
+    /// <summary>The name of the job's input in kebab case, or that in its <see cref="JobAttribute"/>.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The job's id, unique among the jobs with its name.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The status.</summary>
+    public required JobStatus Status { get; init; }
+
+    /// <summary>The input as JSON text; empty in a list.</summary>
+    public required string Input { get; init; }
+
+    /// <summary>The context of the request that enqueued the job.</summary>
+    public ActorsContext Context { get; init; } = ActorsContext.Empty;
+
+    /// <summary>The tags that the job was enqueued with.</summary>
+    public ImmutableArray<string> Tags { get; init; } = [];
+
+    /// <summary>When the job reached the cluster, by the database's clock.</summary>
+    public required DateTimeOffset EnqueuedAt { get; init; }
+
+    /// <summary>When the job was or is due for its first attempt.</summary>
+    public required DateTimeOffset DueAt { get; init; }
+
+    /// <summary>When the job last failed for good, was retried by an operator, or ended. Otherwise when it was enqueued.</summary>
+    public required DateTimeOffset UpdatedAt { get; init; }
+
+    /// <summary>How many attempts have failed since the job was enqueued or retried. 0 once it has ended.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>When the job is tried next; null if it does not wait, or only for less than 5 s.</summary>
+    public DateTimeOffset? NextAttemptAt { get; init; }
+
+    /// <summary>Why the job is retried, has failed, was cancelled, or is held back; otherwise null.</summary>
+    public JobError? Error { get; init; }
+
+    /// <summary>What the job has last reported; null if it has not.</summary>
+    public JobProgress? Progress { get; init; }
+
+    /// <summary>Whether a purge has erased the job's input, context, error and tags.</summary>
+    public bool IsPurged { get; init; }
+
+    /// <summary>Whether the job has succeeded or was cancelled. A job that has failed can still be retried.</summary>
+    public bool IsFinal => Status is JobStatus.Succeeded or JobStatus.Cancelled;
+
+    /// <summary>Returns null if the saga is no job.</summary>
+    internal static JobDescription? Of(SagaDescription saga) => saga.JobStatus is not { } status ? null : new JobDescription
+    {
+        Name = saga.Definition,
+        Id = saga.Id,
+        Status = status,
+        Input = saga.Input,
+        Context = saga.Context ?? ActorsContext.Empty,
+        Tags = saga.Tags,
+        EnqueuedAt = saga.StartedAt,
+        DueAt = saga.DueAt ?? saga.StartedAt,
+        UpdatedAt = saga.UpdatedAt,
+        Attempts = saga.Attempts,
+        NextAttemptAt = saga.NextAttemptAt,
+        Error = saga.Error is { } error ? new JobError(error.Code, error.Detail) : null,
+        Progress = saga.Progress,
+        IsPurged = saga.IsPurged,
+    };
+}
+
+/// <summary>The status of a job.</summary>
+public enum JobStatus
+{
+    /// <summary>Never sent.</summary>
+    Unknown = 0,
+
+    /// <summary>The job waits for its time, for a limit, or for a build that has its class.</summary>
+    Scheduled = 1,
+
+    /// <summary>A silo executes the job, or is about to.</summary>
+    Running = 2,
+
+    /// <summary>An attempt has failed, and another one follows.</summary>
+    Retrying = 3,
+
+    /// <summary>The job's method has returned. Final.</summary>
+    Succeeded = 4,
+
+    /// <summary>The job is no longer tried. It waits until an operator retries or cancels it.</summary>
+    Failed = 5,
+
+    /// <summary>The job was cancelled before it had succeeded. What its attempts have done stays. Final.</summary>
+    Cancelled = 6,
+}
+
+/// <summary>Why a job has not succeeded.</summary>
+/// <param name="Code">A stable code, such as "call-failed" for an exception, "timeout" or "cancelled".</param>
+/// <param name="Detail">A message. For an exception, its type and message. The log has its stack trace.</param>
+public sealed record JobError(string Code, string Detail);
+
+/// <summary>How far a job is.</summary>
+/// <param name="Percent">0 to 100.</param>
+/// <param name="Message">What the job is doing, or null.</param>
+[GenerateSerializer, Immutable, Alias("Actors.Jobs.JobProgress")]
+public sealed record JobProgress([property: Id(0)] int Percent, [property: Id(1)] string? Message);
