@@ -73,8 +73,8 @@ internal readonly record struct RecordEvent(string Type, object Data, bool Lates
     /// <summary>The id of the event, if its sender has chosen one.</summary>
     public Guid? Id { get; init; }
 
-    /// <summary>The trace that the event belongs to. Null: that of its command.</summary>
-    public string? Trace { get; init; }
+    /// <summary>The trace and the context that the event belongs to. Null: those of its command.</summary>
+    public Metadata? Metadata { get; init; }
 
     /// <summary>The chain that the event continues. Null: that of its command.</summary>
     public CausalChain? Chain { get; init; }

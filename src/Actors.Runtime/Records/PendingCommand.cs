@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Security;
 using Actors.Storage;
-using Actors.Telemetry;
 
 namespace Actors.Records;
 
@@ -16,8 +15,8 @@ internal abstract class PendingCommand<TState>
     /// <summary>Who sent the command. Commands of several callers can share a commit.</summary>
     internal CalledBy By { get; } = CalledBy.Current;
 
-    /// <summary>The trace of the request that sent the command, or null.</summary>
-    internal string? Trace { get; } = Traces.Current;
+    /// <summary>The trace and the context of the request that sent the command, or null.</summary>
+    internal Metadata? Metadata { get; } = Metadata.Current;
 
     /// <summary>Whether the command only reads, so that the committed state is good enough for its reply.</summary>
     internal bool ReadsOnly { get; init; }

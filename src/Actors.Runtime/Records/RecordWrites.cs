@@ -150,7 +150,7 @@ internal static class RecordWrites
         List<CausedEvent>? events = null;
         for (var i = 0; i < commands.Count; i++)
         {
-            if (!commands[i].Events.IsEmpty) (events ??= []).AddRange(WithCauses(commands[i].Events, commands[i].By, commands[i].Trace));
+            if (!commands[i].Events.IsEmpty) (events ??= []).AddRange(WithCauses(commands[i].Events, commands[i].By, commands[i].Metadata));
         }
 
         // Most commits have none.
@@ -176,7 +176,7 @@ internal static class RecordWrites
         return written.DrainToImmutable();
     }
 
-    private static IEnumerable<CausedEvent> WithCauses(ImmutableArray<RecordEvent> events, CalledBy by, string? trace)
+    private static IEnumerable<CausedEvent> WithCauses(ImmutableArray<RecordEvent> events, CalledBy by, Metadata? metadata)
     {
         // A subscription gets all events of a type or none, so each of them can continue the chain.
         var siblings = by.Chain.Hops > 0 ? events.Where(one => !one.LatestOnly).CountBy(one => one.Type).ToDictionary() : null;
@@ -184,14 +184,14 @@ internal static class RecordWrites
         {
             var chain = (@event.Chain ?? by.Chain.OfEvents()).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
             if (@event.IsDue) yield return new(@event, By: null, CausalChain.None);
-            else yield return new(@event with { Trace = @event.Trace ?? trace }, by.Name, chain);
+            else yield return new(@event with { Metadata = @event.Metadata ?? metadata }, by.Name, chain);
         }
     }
 
     private static NewEvent Serialize(CausedEvent caused)
     {
         var (@event, by, chain) = caused;
-        var data = StoredTrace.Append(StateJson.WriteWhole(@event.Data, @event.Data.GetType()), @event.Trace);
+        var data = StoredTrace.Append(StateJson.WriteWhole(@event.Data, @event.Data.GetType()), @event.Metadata?.Trace);
         return new(@event.Type, data, by ?? "") { Id = @event.Id ?? chain.CreateId() };
     }
 

@@ -54,7 +54,7 @@ internal static class SagaDecisions
     public static RecordEvent EventOf(string type, SagaState saga)
         => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause))
         {
-            Trace = saga.Trace,
+            Metadata = Metadata.Of(saga.Trace, null),
 
             // The events of a child stay in its chain, so that a subscription to them cannot start its parent without end.
             Chain = saga.Parent is null ? null : saga.Chain?.OfEvents(),
