@@ -40,6 +40,7 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
         Outboxes = new Outboxes.OutboxClient(calls);
         RateLimits = new RateLimits.RateLimitClient(calls, time);
         Sagas = new Sagas.SagaClient(calls, time);
+        Jobs = new Jobs.JobClient(Sagas, time);
         Schedules = new Schedules.ScheduleClient(calls);
         Subscriptions = new Subscriptions.SubscriptionClient(calls, time);
     }
@@ -49,6 +50,9 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
 
     /// <summary>The feed of events.</summary>
     public EventFeed Events { get; }
+
+    /// <summary>Jobs: work that runs in the background until it succeeds.</summary>
+    public Jobs.JobClient Jobs { get; }
 
     /// <summary>Roles, each with one leader or several.</summary>
     public Leaders.LeaderClient Leaders { get; }

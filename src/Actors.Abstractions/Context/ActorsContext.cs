@@ -55,12 +55,7 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     /// <param name="name">1 to 64 letters, digits, '-', '_' and '.'. Case matters.</param>
     /// <param name="value">The value, or null to remove it. It is stored and logged, so it must not be a secret.</param>
     /// <exception cref="ArgumentException">The name is invalid, or the context would have more than 16 values or 1,024 bytes.</exception>
-    public static IDisposable Set(string name, string? value)
-    {
-        var before = Current;
-        before.With(name, value).Enter();
-        return new Scope(before);
-    }
+    public static IDisposable Set(string name, string? value) => Current.With(name, value).EnterScope();
 
     /// <inheritdoc/>
     public bool ContainsKey(string key) => _values.ContainsKey(key);
@@ -86,10 +81,14 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     public override string ToString() => JsonSerializer.Serialize(_values, ContextJson.Default.ImmutableSortedDictionaryStringString);
 
     /// <summary>Makes this the context of everything that the calling async method does from now on.</summary>
-    internal void Enter()
+    internal void Enter() => Store(Count == 0 ? null : ToString());
+
+    /// <summary>Makes this the current context until the result is disposed.</summary>
+    internal IDisposable EnterScope()
     {
-        if (Count == 0) RequestContext.Remove(RequestKey);
-        else RequestContext.Set(RequestKey, ToString());
+        var scope = new Scope(RequestContext.Get(RequestKey));
+        Enter();
+        return scope;
     }
 
     /// <exception cref="ArgumentException">The name is invalid, or the context would be too large.</exception>
@@ -109,6 +108,12 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
             + $"{BytesMax} bytes. Put only ids into the context, and look up the rest.");
     }
 
+    private static void Store(object? json)
+    {
+        if (json is null) RequestContext.Remove(RequestKey);
+        else RequestContext.Set(RequestKey, json);
+    }
+
     private static bool IsNameCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.';
 
     private static ActorsContext Parse(string json) => Of(JsonSerializer.Deserialize(json, ContextJson.Default.DictionaryStringString));
@@ -123,9 +128,9 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
             $"The context has no value '{name}'. {present}. Call ActorsContext.Set before the work is started, or use TryGetValue.");
     }
 
-    private sealed class Scope(ActorsContext before) : IDisposable
+    private sealed class Scope(object? before) : IDisposable
     {
-        public void Dispose() => before.Enter();
+        public void Dispose() => Store(before);
     }
 
     /// <summary>Writes the names as they are, whichever naming policy the options have.</summary>

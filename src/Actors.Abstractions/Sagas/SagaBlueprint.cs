@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Text.Json;
 using Actors.Contracts;
+using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -18,7 +19,7 @@ public abstract class SagaBlueprint
     public SagaPlan Plan { get; private set; }
 
     /// <summary>Everything that is wrong with the definition; empty if it can run.</summary>
-    public ImmutableArray<string> Faults { get; }
+    public ImmutableArray<string> Faults { get; private set; }
 
     /// <summary>Gets what the definition's code throws while a start or a signal is checked. The caller only gets a refusal.</summary>
     internal Action<Exception>? OnCheckFailed { get; set; }
@@ -87,7 +88,8 @@ public abstract class SagaBlueprint
         catch (JsonException exception)
         {
             ReportUpgrade(exception);
-            return ("", new Refusal(ActorsErrorCode.InvalidRequest, Explain($"input of the saga '{Plan.Definition}'", json, exception)));
+            var detail = Explain($"input of the {Plan.Noun} '{Plan.Definition}'", json, exception);
+            return ("", new Refusal(ActorsErrorCode.InvalidRequest, detail));
         }
     }
 
@@ -134,6 +136,9 @@ public abstract class SagaBlueprint
 
     /// <summary>Gives the plan the defaults of 0.6. A silo calls this before it uses the blueprint.</summary>
     internal void UseSafeDefaults(bool shortensOutages) => Plan = DefaultRetries.MakeSafe(Plan, shortensOutages);
+
+    /// <summary>Makes it the blueprint of a job. Its builder calls this.</summary>
+    internal void BecomeJob() => (Faults, Plan) = (JobPlan.Validate(Plan), JobPlan.Of(Plan));
 
     /// <summary>Returns a refusal if no step waits for the signal, or null.</summary>
     internal Refusal? ValidateSignal(string signal)

@@ -45,6 +45,9 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>As <see cref="Method"/>, and tells the method about its attempt.</summary>
     internal Func<IServiceProvider, StepInvocation?, CancellationToken, Task<WrittenValue>>? Invoke { get; init; }
 
+    /// <summary>The service or the grain interface whose method is called.</summary>
+    internal Type? Callee { get; init; }
+
     /// <summary>The attempt in which the method is called.</summary>
     internal StepInvocation? Invocation { get; init; }
 

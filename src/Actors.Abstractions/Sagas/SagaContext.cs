@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Contracts;
+using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -31,6 +32,12 @@ public class SagaContext<TInput>
     /// <summary>The input that the saga was started with.</summary>
     public TInput Input { get; }
 
+    /// <summary>The context of the request that started the saga, such as its tenant.</summary>
+    public ActorsContext Context => _context.Context;
+
+    /// <summary>The time of the schedule's occurrence that the saga was started for. For any other saga, the time of its start.</summary>
+    public DateTimeOffset DueAt => Past.DueAt;
+
     /// <summary>Why the saga compensates; null while it goes forward.</summary>
     public SagaError? Error => _context.Error;
 
@@ -44,6 +51,8 @@ public class SagaContext<TInput>
     /// <exception cref="InvalidOperationException">It is read outside of the call of a method or a grain.</exception>
     public StepInvocation Invocation => _invocation
         ?? throw new InvalidOperationException("Invocation is only available while a step calls a method or a grain.");
+
+    internal SagaContext Data => _context;
 
     private SagaContext Past => _context.IsForecast ? throw new NotStartedException() : _context;
 
@@ -148,6 +157,17 @@ internal sealed record HoldResult(string Lock, long FencingToken);
 /// <param name="Error">Why the saga compensates, or null.</param>
 public sealed record SagaContext(string Id, string Input, ImmutableDictionary<string, string> Results, SagaError? Error)
 {
+    /// <summary>The saga's context. Before the start, it is that of the caller.</summary>
+    internal ActorsContext Context { get => field ?? ActorsContext.Current; init; }
+
+    internal DateTimeOffset DueAt { get; init; }
+
+    /// <summary>The number of the attempt. Only the method of a job can read it, because it differs between attempts.</summary>
+    internal int Attempt { get; init; } = 1;
+
+    /// <summary>Gets the progress that a job reports during this attempt; null for other sagas.</summary>
+    internal Action<JobProgress>? OnProgress { get; init; }
+
     /// <summary>The item that the command is for; null outside of a loop.</summary>
     internal LoopItem? Item { get; init; }
 

@@ -160,6 +160,10 @@ public sealed record SagaDescription
     [Id(73)]
     internal JobProgress? Progress { get; init; }
 
+    /// <summary>For a job, a number that rises with each change that its observers see; otherwise null.</summary>
+    [Id(74)]
+    internal long? JobRevision { get; init; }
+
     /// <summary>The locks that the saga holds or waits for.</summary>
     public ImmutableArray<SagaLock> Locks
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -57,6 +58,12 @@ public sealed record SagaPlan
     /// <summary>Whether the silo that executes the plan has selected the defaults of 0.6.</summary>
     [Id(11)]
     internal bool HasSafeDefaults { get; init; }
+
+    /// <summary>Whether it is the plan of a job.</summary>
+    internal bool IsJob => Hash == JobPlan.Hash;
+
+    /// <summary>What messages call the sagas of this plan.</summary>
+    internal string Noun => IsJob ? "job" : "saga";
 
     /// <summary>Whether the saga has children, locks, computed times, waits for several signals, failures or events of its own.</summary>
     internal bool Composes => HasComputedDeadline || Steps.Any(step => step.Composes);

@@ -108,6 +108,7 @@ internal sealed record StepCommand<TInput>(
                 Method = async (services, cancellationToken)
                     => (await InvokeAsync(services, invocation: null, cancellationToken).ConfigureAwait(false)).Text,
                 Invoke = InvokeAsync,
+                Callee = callee.Type,
             };
         })
         { Callee = callee };

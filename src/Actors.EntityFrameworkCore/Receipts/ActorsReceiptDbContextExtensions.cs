@@ -1,4 +1,5 @@
 using Actors.EntityFrameworkCore;
+using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Subscriptions;
 
@@ -42,6 +43,19 @@ public static class ActorsReceiptDbContextExtensions
             await work().ConfigureAwait(false);
             return null;
         }
+    }
+
+    /// <summary>Executes the work of a job and saves the context, unless an earlier attempt of the job has already done so.</summary>
+    /// <param name="context">A context without a transaction and without unsaved changes.</param>
+    /// <param name="job">The job.</param>
+    /// <param name="work">Makes the changes. Any exception rolls back.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <exception cref="InvalidOperationException">It was already called for this database in this attempt.</exception>
+    public static Task ExecuteOnceAsync(
+        this DbContext context, JobContext job, Func<Task> work, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        return context.ExecuteOnceAsync(job.Invocation, work, cancellationToken);
     }
 
     /// <summary>Executes the work for an event and saves the context, unless this subscription has already done so.</summary>

@@ -58,6 +58,7 @@ internal static class ClearingMachine
             Direction = saga.Direction,
             Cursor = saga.Cursor,
             HasChildren = saga.HasChildren,
+            Job = saga.Job is null ? null : new JobState { Revision = image.VersionAfter() },
             CallSince = saga.UpdatedAt,
             StartedAt = saga.StartedAt,
             UpdatedAt = saga.UpdatedAt,

@@ -70,7 +70,8 @@ internal static class SagaServices
                 var classes = provider.GetServices<SagaDefinitionType>();
                 var logger = provider.GetService<ILogger<SagaRegistry>>();
                 var activator = new SagaActivator(provider, services);
-                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, ReadDefaults(provider));
+                var jobs = provider.GetServices<JobRegistration>();
+                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, ReadDefaults(provider), jobs);
             }
             finally
             {

@@ -10,7 +10,11 @@ internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas)
     public Refusal? CheckStart(string definition, string id, string input)
         => sagas.Newest(definition) is { } saga ? saga.ReadInput(id, input).Refusal : sagas.RefuseUnknown(definition);
 
-    public Refusal? CheckJob(string name, string id, string? input) => input is null ? CheckSaga(name) : CheckStart(name, id, input);
+    public Refusal? CheckJob(string name, string id, string? input)
+    {
+        if (sagas.Newest(name) is not { Plan.IsJob: true } job) return sagas.RefuseUnknownJob(name);
+        return input is null ? null : job.ReadInput(id, input).Refusal;
+    }
 
     public Refusal? CheckSignal(string definition, string name, string payload)
     {

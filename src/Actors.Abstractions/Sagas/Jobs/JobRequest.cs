@@ -36,6 +36,14 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
         return refusal is null ? (request with { DueAt = options.At ?? now + options.Delay }, null) : (request, refusal);
     }
 
+    /// <summary>Refuses the class of a job where its input is needed.</summary>
+    internal static Refusal? ValidateInputType(Type type)
+    {
+        var job = Array.Find(type.GetInterfaces(), face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(IJob<>));
+        if (job is null || job.GenericTypeArguments[0] == type) return null;
+        return Invalid($"{type.Name} is the class of a job. Use its input, {job.GenericTypeArguments[0].Name}.");
+    }
+
     /// <param name="nonce">Random bits that are the same in all attempts of one call.</param>
     internal StartSaga ToStart(long nonce) => new() { Input = Input, Tags = Tags, DueAt = DueAt, IsJob = true, Nonce = nonce };
 

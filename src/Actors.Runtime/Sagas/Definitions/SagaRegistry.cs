@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Contracts;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Checks;
 using Microsoft.Extensions.Logging;
@@ -24,12 +25,14 @@ internal sealed partial class SagaRegistry
     /// <param name="missing">Checks the targets of their steps. Null: they are not checked.</param>
     /// <param name="logger">Gets the exceptions of their code. Null: only their messages are kept.</param>
     /// <param name="defaults">The defaults that the program has selected. Null: none.</param>
+    /// <param name="jobs">The job classes. Null: none.</param>
     public SagaRegistry(
         IEnumerable<SagaDefinitionType> definitions,
         SagaActivator? activator = null,
         MissingTargets? missing = null,
         ILogger? logger = null,
-        ActorsDefaults? defaults = null)
+        ActorsDefaults? defaults = null,
+        IEnumerable<JobRegistration>? jobs = null)
     {
         _defaults = defaults ?? new ActorsDefaults();
         _logger = logger ?? NullLogger.Instance;
@@ -40,10 +43,16 @@ internal sealed partial class SagaRegistry
         Faults = [.. faults, .. findings.Where(finding => finding.IsFault).Select(finding => finding.Text)];
         var absent = _definitions.Values.Concat(_superseded.Values).SelectMany(one => missing?.Explain(one.Class, one.Blueprint) ?? []);
         Warnings = [.. findings.Where(finding => !finding.IsFault).Select(finding => finding.Text), .. absent, .. ExplainMissingChildren()];
+        Names = [.. _definitions.Keys.Select(key => key.Name).Distinct().Order(StringComparer.Ordinal)];
+
+        // Jobs come after the checks of steps, which they need none of.
+        Jobs = new JobClasses(jobs ?? [], Names, _defaults.ShortensOutages);
+        Faults = Faults.AddRange(Jobs.Faults);
         _descriptions = new(() => [.. _definitions.Values
+            .Where(entry => !entry.Blueprint.Plan.IsJob)
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
-        Names = [.. _definitions.Keys.Select(key => key.Name).Distinct().Order(StringComparer.Ordinal)];
+        foreach (var job in Jobs.All) _definitions.Add((job.Blueprint.Plan.Definition, job.Blueprint.Plan.Version), job);
         Classes = [.. Plans.Select(entry => new SagaVersion(entry.Plan.Definition, entry.Plan.Version, entry.Plan.Hash))];
         RecordType = SagaState.Type with { FindBreach = change => SagaInvariants.FindViolation(change, PlanOf(change.Before.State)) };
     }
@@ -57,7 +66,10 @@ internal sealed partial class SagaRegistry
     /// <summary>Probable mistakes with which a saga can still work. They are logged when the silo starts.</summary>
     internal ImmutableArray<string> Warnings { get; }
 
+    /// <summary>The names of the saga classes, without jobs.</summary>
     internal ImmutableArray<string> Names { get; }
+
+    internal JobClasses Jobs { get; }
 
     /// <summary>The versions of the classes, also of superseded ones.</summary>
     internal ImmutableArray<SagaVersion> Classes { get; }
@@ -90,6 +102,8 @@ internal sealed partial class SagaRegistry
             ? $"Unknown saga definition '{definition}'. Register it with AddSaga, or PUT /v1/saga-definitions/{definition}/versions/1."
             : $"Unknown saga definition '{definition}'. The classes of this silo are: {string.Join(", ", Names)}. Register your own with AddSaga, or PUT /v1/saga-definitions/{definition}/versions/1.");
 
+    internal Refusal RefuseUnknownJob(string name) => Jobs.RefuseUnknown(name);
+
     internal SagaBlueprint? Find(string definition, int version) => _definitions.GetValueOrDefault((definition, version)).Blueprint;
 
     /// <summary>The blueprint that a saga was started with; null if this build cannot execute the saga.</summary>
@@ -112,7 +126,13 @@ internal sealed partial class SagaRegistry
     /// <inheritdoc cref="ExplainMissing(SagaState)"/>
     internal CallOutcome.Failed ExplainMissing(SagaVersion needed)
     {
-        var (name, version, _) = needed;
+        var (name, version, hash) = needed;
+        if (hash == JobPlan.Hash)
+        {
+            var noClass = $"This build has no class for the job '{name}'. The job runs when a build that has one is deployed.";
+            return new CallOutcome.Failed(FailureKind.NeedsBuild, SagaErrorCodes.DefinitionMissing, noClass);
+        }
+
         if (Find(name, version) is null)
         {
             var missing = $"This build does not have version {version} of '{name}'. "

@@ -83,11 +83,13 @@ internal sealed class RoundRunner(
 
     private async Task<MachineReply> SendAsync(StepCall first, CancellationToken stopping)
     {
-        var calls = await PrepareAsync(first);
+        var progress = first.State.Job is null ? null : new ProgressWriter(committer, log, stopping);
+        var calls = await PrepareAsync(progress is null ? first : first with { OnProgress = progress.Report });
         var batch = first.Attempt.Item is null ? null : new BatchReplies(first.State.BytesLeft());
         var finished = await committer.Round.RunAsync(calls.Select(call => AttemptAsync(call, batch, stopping)), stopping);
         try
         {
+            if (progress is not null) await progress.CloseAsync();
             return await StoreAsync(first, batch is null ? finished : Array.ConvertAll(finished, one => one.WithResultFrom(batch)));
         }
         finally
@@ -112,6 +114,7 @@ internal sealed class RoundRunner(
     private async Task<FinishedAttempt> AttemptAsync(StepCall call, BatchReplies? batch, CancellationToken stopping)
     {
         var saga = call.State;
+        using var scope = log.BeginScope(saga, call.Step.Name);
         if (legacyReceipts.IsUnprotected(saga, call.Step, call.Attempt, call.Now)) log.ReceiptExpired(call.Step.Name);
 
         var span = SagaTrace.StartStep(key.Key, saga, call.Step.Name, call.Attempt);
@@ -152,6 +155,7 @@ internal sealed class RoundRunner(
             {
                 if (outcome is not CallOutcome.Failed failure) continue;
                 if (span is not null) Activity.Current = span;
+                using var scope = log.BeginScope(first.State, plan.Steps[attempt.Step].Name);
                 log.AttemptFailed(plan, new FailedAttempt(attempt, failure), reply?.Image.State);
             }
         }

@@ -3,6 +3,7 @@ using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Storage;
+using Actors.Telemetry;
 
 namespace Actors.Sagas;
 
@@ -65,6 +66,16 @@ internal sealed class SagaCommitter(
     /// <inheritdoc cref="RecordCell{TState}.FindReceiptAsync"/>
     internal Task<StoredReceipt?> FindReceiptAsync(string requestId) => cell.FindReceiptAsync(requestId);
 
+    /// <summary>Gives all events the saga's own context, also those that an operator or a signal has caused.</summary>
+    private static SagaDecision WithContext(SagaDecision decision)
+    {
+        if (decision.Events.IsDefaultOrEmpty) return decision;
+        var context = decision.Next?.Metadata?.Context;
+        if (context is null && ActorsContext.Current.Count == 0) return decision;
+        var events = decision.Events.Select(one => one with { Metadata = new Metadata(one.Metadata?.Trace ?? Traces.Current, context) });
+        return decision with { Events = [.. events] };
+    }
+
     /// <summary>Notices a restore, makes the decision, runs the local steps that follow it, and adds fingerprints, in that order.</summary>
     private SagaDecision Decide(RecordImage<SagaState> image, Moment now, Func<DecisionContext, SagaDecision> decide)
     {
@@ -77,9 +88,9 @@ internal sealed class SagaCommitter(
         if (!decision.Writes) return decision;
 
         decision = decision with { Reply = decision.Reply with { HasWritten = true } };
-        if (decision.Next is not { } next || registry.BlueprintOf(next) is not { } blueprint) return decision;
+        if (decision.Next is not { } next || registry.BlueprintOf(next) is not { } blueprint) return WithContext(decision);
 
-        decision = LocalSteps.AddTo(key.Key, blueprint, context, decision);
+        decision = WithContext(LocalSteps.AddTo(key.Key, blueprint, context, decision));
         next = RequestFingerprints.Update(key.Key, blueprint, image.State, decision.Next!);
 
         // A write that tells this activation to send has put all that an earlier driver may have sent in doubt.

@@ -191,6 +191,7 @@ internal sealed class SagaDriver(
         // The saga's further steps are its own work, and not that of the caller who has started or retried it.
         default(CalledBy).Enter();
         SagaTrace.Leave();
+        committer.Saga?.Context.Enter();
         try
         {
             do
@@ -293,6 +294,7 @@ internal sealed class SagaDriver(
         _reportedVersion = saga.Version;
         SagaInstruments.Stopped(saga.Definition, saga.Status);
         if (phase == SagaPhase.Stuck) log.Stuck(saga);
+        if (phase == SagaPhase.Ended) log.Ended(saga);
     }
 
     private void CompleteIfEnded(SagaState? saga)

@@ -155,7 +155,7 @@ internal sealed class SagaGrain(
 
     public async Task<SagaReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
     {
-        var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Version ?? 0, cancellationToken);
+        var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Job?.Revision ?? saga?.Version ?? 0, cancellationToken);
         RetireIfSpent();
         if (change is not { } found) return null;
         return found.State is { } state ? new SagaReply.Done(Describe(state)) : await RefuseMissingAsync(cancellationToken);
@@ -245,6 +245,7 @@ internal sealed class SagaGrain(
         StartSaga request, SignalSaga? signal, ChildRequest? child, CancellationToken cancellationToken)
     {
         var blueprint = await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync();
+        if (request.IsJob && blueprint is not { Plan.IsJob: true }) return new SagaReply.Refused(registry.RefuseUnknownJob(Definition));
         if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
         if (child is null && SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 

@@ -6,6 +6,11 @@ namespace Actors.Sagas;
 /// <summary>Writes the log entries of one saga. An exception of the application's code is logged with its stack trace.</summary>
 internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 {
+    /// <summary>Adds the saga, its step and its context to all entries, also those of the application, until it is disposed.</summary>
+    internal IDisposable? BeginScope(SagaState saga, string step) => logger.BeginScope(saga.Job is null
+        ? new CallLogScope(saga.Context, new("Saga", saga.Definition), new("SagaId", key.Key), new("Step", step))
+        : new CallLogScope(saga.Context, new("Job", saga.Definition), new("JobId", key.Key)));
+
     /// <summary>Logs an attempt after the saga has decided what follows from it.</summary>
     /// <param name="plan">The saga's plan.</param>
     /// <param name="failed">The attempt.</param>
@@ -13,6 +18,12 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
     internal void AttemptFailed(SagaPlan plan, FailedAttempt failed, SagaState? after)
     {
         var (attempt, failure) = failed;
+        if (plan.IsJob)
+        {
+            new JobLog(plan.Definition, key.Key, logger).AttemptFailed(failed, after);
+            return;
+        }
+
         var name = attempt.NameOf(plan.Steps[attempt.Step]);
         if (failure.Exception is { } exception)
         {
@@ -42,8 +53,20 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         var step = saga.Step ?? "";
         var code = saga.LastError?.Code ?? "";
         var detail = saga.LastError?.Detail ?? "";
-        LogStuck(key, step, code, detail);
+        using var scope = BeginScope(saga, step);
+        if (saga.Job is null) LogStuck(key, step, code, detail);
+        else new JobLog(saga.Definition, key.Key, logger).Failed(code, detail);
     }
+
+    /// <summary>Warns of a job that has succeeded although it was cancelled.</summary>
+    internal void Ended(SagaState saga)
+    {
+        if (saga is not { Status: SagaStatus.Completed, Job.Cancellation: not null }) return;
+        using var scope = BeginScope(saga, step: "");
+        new JobLog(saga.Definition, key.Key, logger).NotCancelled();
+    }
+
+    internal void ProgressLost(Exception exception) => LogProgressLost(exception, key);
 
     internal void Interrupted(Exception exception) => LogFault(exception, key);
 
@@ -87,6 +110,9 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         Message = "Saga '{Key}' repeats '{Step}', which has been in doubt for more than a day. Its target may have forgotten the key, and "
             + "execute it twice. Check that there, and give the step a KeyLifetime.")]
     private partial void LogOldKey(RecordKey key, string step);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The progress of '{Key}' was not stored.")]
+    private partial void LogProgressLost(Exception exception, RecordKey key);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is waiting ({Code}): {Detail}")]
     private partial void LogWaiting(RecordKey key, string code, string detail);

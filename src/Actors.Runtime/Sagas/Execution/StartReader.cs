@@ -25,6 +25,7 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
         {
             DerivedNonce = DerivedNonces.Of(blueprint.Plan, id, hash, options.KeySecret),
             OwnKeys = CanHaveOwnKeys(),
+            Context = ActorsContext.Current,
             Chain = SagaOrigin.ChainOf(CalledBy.Current.Chain, blueprint.Plan),
         };
         if (child is not null) origin = AsChild(origin, child);
@@ -55,6 +56,7 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
     {
         // A definition in JSON always uses its own keys.
         if (blueprint is JsonBlueprint) return false;
+        if (blueprint.Plan.IsJob) return false;
 
         return DerivedNonces.CallsServices(blueprint.Plan);
     }

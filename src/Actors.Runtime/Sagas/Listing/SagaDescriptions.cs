@@ -40,6 +40,11 @@ internal static class SagaDescriptions
         AwaitedSignal = AwaitedSignalOf(state, plan),
         AwaitedSignals = AwaitedSignalsOf(state, plan),
         Parent = state.Parent?.Saga,
+        Context = state.Metadata?.Context,
+        DueAt = state.DueAt,
+        JobStatus = state.Job is null ? null : JobMachine.StatusOf(state),
+        Progress = state.Job?.Progress,
+        JobRevision = state.Job?.Revision,
         ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,
         Locks = [.. SagaHolds.Live(state).Select(hold => new SagaLock(hold.Step, hold.Claim.Lock, hold.Token))],
         TraceId = ActivityContext.TryParse(state.Trace, traceState: null, out var trace) ? trace.TraceId.ToHexString() : null,
@@ -69,7 +74,18 @@ internal static class SagaDescriptions
         _ => throw new ArgumentOutOfRangeException(nameof(order), order, message: null),
     };
 
-    internal static SagaError? ErrorOf(SagaState state) => ShowsCause(state) ? state.Cause : state.LastError;
+    internal static SagaError? ErrorOf(SagaState state)
+    {
+        if (ShowsCause(state)) return state.Cause;
+        if (state.Job?.Cancellation is not { } cancellation) return state.LastError;
+        var outcome = state.Status switch
+        {
+            SagaStatus.Completed => "The job was cancelled while it ran, and has still succeeded.",
+            SagaStatus.Running => "The job's cancellation token is signalled. It is cancelled when its method stops.",
+            _ => null,
+        };
+        return outcome is null ? state.LastError : cancellation with { Detail = outcome };
+    }
 
     /// <summary>Only the plan tells a wait for a signal from a delay.</summary>
     private static SagaWaitReason? WaitReasonOf(SagaState state, SagaPlan? plan)

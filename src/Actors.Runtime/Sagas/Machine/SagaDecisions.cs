@@ -22,6 +22,7 @@ internal static class SagaDecisions
         RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? eventType = null)
     {
         next = SagaFamily.NoteReport(SagaFamily.NoteStuckChild(image, next));
+        next = JobMachine.NoteRevision(image, next);
 
         // A sweeper must find a saga with duties at once, unless it is ready: then its driver carries them out.
         if (SagaDuties.Any(next) && !next.Phase().IsReady()) due = DueChange.In(TimeSpan.Zero);
@@ -54,7 +55,7 @@ internal static class SagaDecisions
     public static RecordEvent EventOf(string type, SagaState saga)
         => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause))
         {
-            Metadata = Metadata.Of(saga.Trace, null),
+            Metadata = saga.Metadata,
 
             // The events of a child stay in its chain, so that a subscription to them cannot start its parent without end.
             Chain = saga.Parent is null ? null : saga.Chain?.OfEvents(),
@@ -100,10 +101,14 @@ internal static class SagaDecisions
         return new Refusal(ActorsErrorCode.SagaActionConflict, $"The saga is {status}. {rule}").With("sagaStatus", status);
     }
 
-    public static Refusal PlanMissing(SagaState saga) => new(
-        ActorsErrorCode.SagaActionConflict,
-        $"This build does not have the steps that the saga was started with ('{saga.Definition}' version {saga.DefinitionVersion}). "
-        + "Use a build that has them, or terminate the saga.");
+    public static Refusal PlanMissing(SagaState saga)
+    {
+        var detail = saga.Job is null
+            ? $"This build does not have the steps that the saga was started with ('{saga.Definition}' version {saga.DefinitionVersion}). "
+                + "Use a build that has them, or terminate the saga."
+            : $"This build has no class for the job '{saga.Definition}'. Register it with AddJob, or cancel the job.";
+        return new Refusal(ActorsErrorCode.SagaActionConflict, detail);
+    }
 
     /// <summary>The data of a saga's events.</summary>
     internal record SagaChanged(string Status, string? Step, SagaError? Error);

@@ -5,6 +5,9 @@ namespace Actors.Sagas;
 /// <summary>The status and the tags by which the row of a saga is found.</summary>
 internal static class SagaFacets
 {
+    /// <summary>The tag of the sagas that are jobs.</summary>
+    public const string JobTag = "job";
+
     private static readonly string[] FinalStatuses =
         [WireNames.Of(SagaStatus.Completed), WireNames.Of(SagaStatus.Compensated), WireNames.Of(SagaStatus.Terminated)];
 
@@ -12,6 +15,7 @@ internal static class SagaFacets
     {
         var tags = saga.Tags.Select(TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
         if (saga is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
+        if (saga.Job is not null) tags = tags.Append(JobTag);
         return new Facets(WireNames.Of(saga.Status), [.. tags]);
     }
 

@@ -26,7 +26,7 @@ internal static class SagaLocalMachine
     {
         var passed = Pass(context);
         var saga = context.Saga!;
-        var emitted = new RecordEvent(type, data) { Metadata = Metadata.Of(saga.Trace, null), Chain = saga.Chain?.OfEvents() };
+        var emitted = new RecordEvent(type, data) { Metadata = saga.Metadata, Chain = saga.Chain?.OfEvents() };
         return passed with { Events = [emitted, .. passed.Events] };
     }
 

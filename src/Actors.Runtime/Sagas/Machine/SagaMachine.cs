@@ -36,7 +36,9 @@ internal static class SagaMachine
             StartedAt = now.Utc,
             UpdatedAt = now.Utc,
             Version = image.VersionAfter(),
-            Trace = origin.Trace,
+            Metadata = Metadata.Of(origin.Trace, origin.Context),
+            DueAt = request.DueAt,
+            Job = plan.IsJob ? new JobState() : null,
             Tags = request.Tags,
             OwnKeys = origin.OwnKeys,
             Chain = origin.Chain,
@@ -53,7 +55,9 @@ internal static class SagaMachine
             saga = SagaSignals.Add(saga, signal, now, origin.By);
         }
 
-        var arrived = SagaProgress.Arrive(context, saga, context.Lease);
+        var arrived = plan.IsJob && saga.DueAt is { } due && due > now.Utc
+            ? context.Sleep(saga with { CallSince = due, Chain = null }, until: due)
+            : SagaProgress.Arrive(context, saga, context.Lease);
         return arrived with { Reply = arrived.Reply with { Created = true }, Events = [.. events, .. arrived.Events] };
     }
 
@@ -210,10 +214,11 @@ internal static class SagaMachine
 
     private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash)
     {
-        const string OtherInput = "A saga with this id was started with different input. Use the same input or a new id.";
         if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.SagaPurged);
-        if (existing.InputHash != inputHash) return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.SagaInputDiffers, OtherInput));
-        return SagaDecisions.Keep(image);
+        if (existing.InputHash == inputHash) return SagaDecisions.Keep(image);
+        var first = existing.Job is null ? "A saga with this id was started" : "A job with this id was enqueued";
+        var detail = $"{first} with different input. Use the same input or a new id.";
+        return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
     }
 }
 
@@ -225,6 +230,9 @@ internal sealed record SagaOrigin(long Nonce, string? Trace = null, string? By =
 {
     /// <summary>The number for the request ids instead of the random one, or null. A saga that is started again gets the same.</summary>
     public long? DerivedNonce { get; init; }
+
+    /// <summary>The context of the request, or null.</summary>
+    public ActorsContext? Context { get; init; }
 
     /// <summary>The deadline that the input gives, or null.</summary>
     public SagaTime? Deadline { get; init; }

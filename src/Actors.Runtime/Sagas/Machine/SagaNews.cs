@@ -21,7 +21,9 @@ internal static class SagaNews
         var next = SagaRequests.NoteFailures(saga, context.Plan, round) with
         {
             Step = context.Plan.Steps[shown.Attempt.Step].Name,
-            Attempts = 0,
+
+            // A job waits for its lock between two attempts, and must still run out of them.
+            Attempts = saga.Job is null ? 0 : saga.Attempts,
             TakeOvers = 0,
             LastError = stuckChild?.ErrorIn(context.Plan),
             HasNews = false,

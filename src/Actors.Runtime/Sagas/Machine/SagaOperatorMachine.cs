@@ -1,3 +1,4 @@
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 
@@ -22,6 +23,7 @@ internal static class SagaOperatorMachine
         if (request.Verb == SagaVerb.Cancel && IsCancelled(before)) return SagaDecisions.Keep(image);
         if (IsAboutToRetry(before, request)) return SagaDecisions.Keep(image);
         if (CheckNotExecuted(context, before, request) is { } unsure) return SagaDecisions.Refuse(image, unsure);
+        if (before.Job is not null && JobMachine.Check(before, request.Verb) is { } unfit) return SagaDecisions.Refuse(image, unfit);
         if (Check(before, context.KnownPlan, request) is { } refusal) return SagaDecisions.Refuse(image, refusal);
         if (CheckStep(before, request) is { } elsewhere) return SagaDecisions.Refuse(image, elsewhere);
 
@@ -96,6 +98,7 @@ internal static class SagaOperatorMachine
     /// <summary>Whether the saga already compensates or was cancelled, so that a cancellation has nothing left to do.</summary>
     private static bool IsCancelled(SagaState saga)
     {
+        if (saga.Job is not null) return JobMachine.StatusOf(saga) == JobStatus.Cancelled;
         if (!saga.IsFinal()) return saga.Direction == SagaDirection.Backward;
         return saga is { Status: SagaStatus.Compensated, Cause.Code: SagaErrorCodes.Cancelled };
     }
@@ -109,8 +112,12 @@ internal static class SagaOperatorMachine
             SagaVerb.Pause when !phase.ContinuesByItself() => Conflict("Only a saga that continues by itself can be paused."),
             SagaVerb.Terminate when phase == SagaPhase.Ended => Conflict("It has already ended."),
             SagaVerb.Resume when phase != SagaPhase.Paused => Conflict("Only a paused saga can be resumed."),
+            SagaVerb.Retry when plan is not null && JobMachine.CanRunNow(saga) => null,
             SagaVerb.Retry when request.NotExecuted is null && phase is not (SagaPhase.Stuck or SagaPhase.Delayed)
                 => Conflict("Only a saga that is stuck, or waits for its next attempt, can be retried."),
+
+            // A job has nothing to undo, so its cancellation needs no plan.
+            SagaVerb.Cancel when saga.Job is not null => null,
             SagaVerb.Cancel when phase == SagaPhase.Ended
                 => NotCancellable($"The saga is {WireNames.Of(saga.Status)} and cannot be cancelled."),
 
@@ -145,8 +152,9 @@ internal static class SagaOperatorMachine
     /// <summary>Begins the compensation. An open request is undone only if it is in flight or was already in doubt.</summary>
     private static SagaDecision Cancel(DecisionContext context, SagaState saga, string? reason)
     {
+        var cause = new SagaError(saga.Step, SagaErrorCodes.Cancelled, reason ?? $"The {saga.Noun} was cancelled.");
+        if (saga.Job is not null) return JobMachine.Cancel(context, saga, cause);
         saga = SagaLostTime.AddDoubt(context.Interrupt(saga), context.Plan) with { Driver = context.Process };
-        var cause = new SagaError(saga.Step, SagaErrorCodes.Cancelled, reason ?? "The saga was cancelled.");
         return SagaCompensation.Begin(context, saga, cause, context.Lease);
     }
 

@@ -114,7 +114,14 @@ internal sealed record SagaRow
 
     public long Version { get; init; }
 
+    /// <summary>Where 0.5.0 and earlier store the trace. It is only read.</summary>
     public string? Trace { get; init; }
+
+    public Metadata? Metadata { get; init; }
+
+    public DateTimeOffset? DueAt { get; init; }
+
+    public JobState? Job { get; init; }
 
     public ImmutableArray<string> Tags { get; init; } = [];
 
@@ -175,7 +182,9 @@ internal sealed record SagaRow
             StartedAt = saga.StartedAt,
             UpdatedAt = saga.UpdatedAt,
             Version = saga.Version,
-            Trace = saga.Trace,
+            Metadata = saga.Metadata,
+            DueAt = saga.DueAt,
+            Job = saga.Job,
             Tags = saga.Tags,
             History = saga.History,
         };
@@ -184,7 +193,7 @@ internal sealed record SagaRow
     /// <summary>Returns the lowest format that keeps out the releases which would drop a member of this saga.</summary>
     private static int? FormatOf(SagaState saga) => saga switch
     {
-        { NewKeys: not null } when !saga.IsFinal() => 5,
+        { NewKeys: not null } or { Job: not null } or { Metadata.Context: not null } when !saga.IsFinal() => 5,
         { Parent: not null } or { HasChildren: true } or { Holds: not null } => 4,
 
         // The number of refusals is a part of the request ids.
@@ -254,7 +263,9 @@ internal sealed record SagaRow
             StartedAt = StartedAt,
             UpdatedAt = UpdatedAt,
             Version = Version,
-            Trace = Trace,
+            Metadata = Metadata ?? Metadata.Of(Trace, context: null),
+            DueAt = DueAt,
+            Job = Job,
             Tags = Tags,
             History = History,
         };

@@ -191,13 +191,26 @@ internal sealed record SagaState
     public long Version { get; init; }
 
     /// <summary>
-    /// The W3C trace context of the request that started the saga, or null. The spans of all steps are added to that trace.
+    /// The trace and the context of the request that started the saga, or null. All steps and events of the saga have them.
     /// </summary>
-    public string? Trace { get; init; }
+    public Metadata? Metadata { get; init; }
+
+    public string? Trace => Metadata?.Trace;
+
+    public ActorsContext Context => Metadata?.Context ?? ActorsContext.Empty;
+
+    /// <summary>The time of the occurrence or the job that the saga was started for; null if it was due at its start.</summary>
+    public DateTimeOffset? DueAt { get; init; }
+
+    /// <summary>What only a job has; null for other sagas.</summary>
+    public JobState? Job { get; init; }
 
     public ImmutableArray<string> Tags { get; init; } = [];
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
+
+    /// <summary>What messages call this saga.</summary>
+    internal string Noun => Job is null ? "saga" : "job";
 
     /// <summary>The loop of a step; null if the step is no loop, or has no list yet.</summary>
     internal SagaLoop? LoopOf(string? step) => step is null ? null : Loops?.GetValueOrDefault(step);

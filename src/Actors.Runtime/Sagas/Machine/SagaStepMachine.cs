@@ -35,7 +35,7 @@ internal static class SagaStepMachine
             SagaMove.SendNewRequest => SendNewRequest(context, saga, decisive, jitter),
             SagaMove.SkipForSignal => Skip(context, NoteEndOfRequest(context, saga, decisive)),
             SagaMove.SkipRefused => SkipRefused(context, saga, decisive),
-            SagaMove.Compensate => SagaCompensation.Begin(context, GivenUp(), error, DueChange.Keep),
+            SagaMove.Compensate => SagaCompensation.Begin(context, GivenUp(), saga.Job?.Cancellation ?? error, DueChange.Keep),
             SagaMove.GetStuck => context.GetStuck(GivenUp(), new SagaIncident.GaveUp(IsRestored: false, error)),
             SagaMove.GetStuckRestored => context.GetStuck(GivenUp(), new SagaIncident.GaveUp(IsRestored: true, error)),
             _ => throw new UnreachableException("A failure cannot advance a saga."),

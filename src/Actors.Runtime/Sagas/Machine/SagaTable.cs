@@ -23,6 +23,8 @@ internal static class SagaTable
 
             // The decision that has taken the saga away from this request has put it in doubt if it was in flight.
             _ when !SagaRounds.IsAwaited(saga, plan, attempt.Request) => SagaMove.Ignore, // 2
+            // A job that was cancelled during an attempt ends with that attempt.
+            Failed when saga!.Job?.Cancellation is not null => SagaMove.Compensate, // 2a
             Failed { Kind: NeedsBuild or NeedsBuildMidway } => SagaMove.AwaitBuild, // 3
             Done => SagaMove.Advance, // 4
 
@@ -39,7 +41,7 @@ internal static class SagaTable
             Failed { Kind: NeedsOperator or Replayed } => SagaMove.GetStuck, // 11
 
             // The request has failed for good.
-            _ when stage is SagaStage.AfterPivot or SagaStage.Undo => SagaMove.GetStuck, // 12
+            _ when stage is SagaStage.AfterPivot or SagaStage.Undo || plan.IsJob => SagaMove.GetStuck, // 12
             _ when stage == SagaStage.Pivot && isInDoubt => SagaMove.GetStuck, // 13
             Failed failure when MayHaveGoneFurther(failure) => SagaMove.GetStuckRestored, // 14
             _ => SagaMove.Compensate, // 15

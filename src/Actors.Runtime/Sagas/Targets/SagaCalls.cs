@@ -154,7 +154,9 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            return StepFailures.Of(exception, request.Call.Step) with { Exception = MethodSteps.FindThrown(request.Command, exception) };
+            var step = request.Call.Step;
+            var failure = request.Call.State.Job is null ? StepFailures.Of(exception, step) : StepFailures.OfJob(exception, step);
+            return failure with { Exception = MethodSteps.FindThrown(request.Command, exception) };
         }
     }
 }

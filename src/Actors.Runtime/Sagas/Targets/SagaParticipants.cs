@@ -1,5 +1,6 @@
 using System.Text;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Hosting;
 using Actors.Outbound;
 using Actors.Records;
@@ -54,6 +55,16 @@ internal sealed class SagaParticipants(
         return response.Read();
     }
 
+    private static async Task<WrittenValue> InvokeAsync(SagaCommand command, IServiceProvider scope, CancellationToken cancellationToken)
+    {
+        WrittenValue result = default!;
+        var call = new ActorsCall { Context = ActorsContext.Current, Target = command.Callee!, CancellationToken = cancellationToken };
+        await FilteredCalls.RunAsync(scope, call, CallMethodAsync).ConfigureAwait(false);
+        return result;
+
+        async Task CallMethodAsync() => result = await command.Invoke!(scope, command.Invocation, cancellationToken).ConfigureAwait(false);
+    }
+
     private static HttpContent? ContentOf(SagaCommand command)
     {
         if (command.Body.Length == 0) return null;
@@ -71,7 +82,7 @@ internal sealed class SagaParticipants(
             await using var scope = services.CreateAsyncScope();
             try
             {
-                var result = await command.Invoke!(scope.ServiceProvider, command.Invocation, cancellationToken).ConfigureAwait(false);
+                var result = await InvokeAsync(command, scope.ServiceProvider, cancellationToken).ConfigureAwait(false);
                 if (result.FieldFault is { } fault) command.OnFieldsLeftOut?.Invoke(fault);
                 return new CommandReply.Done(result.Text, Version: 0, Replayed: false);
             }

@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Jobs;
 using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
@@ -23,6 +24,9 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
 
     /// <summary>The command, if it was already made. A definition that breaks its contract would make another one each time.</summary>
     internal SagaCommand? Command { get; init; }
+
+    /// <summary>Gets the progress that a job reports during this attempt; null for other sagas.</summary>
+    internal Action<JobProgress>? OnProgress { get; init; }
 
     internal SagaPlanStep Step => Blueprint.Plan.Steps[Attempt.Step];
 

@@ -13,6 +13,9 @@ internal static class StepCommands
         if (call.Command is not null) return null;
 
         var inDoubt = call.Attempt.InDoubt;
+
+        // Commands are also made during the calls of others, and must not depend on the context of those.
+        using var ambient = call.State.Context.EnterScope();
         try
         {
             command = call.Blueprint.Command(call.Attempt.Step, call.Attempt.Undo, WithoutGroup(ContextOf(call), call));
@@ -34,6 +37,7 @@ internal static class StepCommands
     internal static CallOutcome.Failed? MakeList(StepCall call, out ImmutableArray<LoopItem> items)
     {
         items = [];
+        using var ambient = call.State.Context.EnterScope();
         try
         {
             items = call.Blueprint.Items(call.Attempt.Step, ContextOf(call));
@@ -67,6 +71,7 @@ internal static class StepCommands
     {
         var context = StepContexts.Of(call.Id, call.State, call.Attempt.Item, call.Attempt.Undo);
         if (call.Blueprint is JsonBlueprint) return context;
+        if (call.State.Job is not null) return context with { Attempt = call.Attempt.Number, OnProgress = call.OnProgress };
         if (call.UndoneRequest is RequestState.InDoubt) context = context with { InDoubt = call.Step.Name };
 
         var done = call.Blueprint.Plan.Steps.Where(step => context.Results.ContainsKey(step.Name)).ToList();

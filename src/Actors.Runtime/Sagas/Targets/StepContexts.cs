@@ -22,6 +22,8 @@ internal static class StepContexts
         var refused = (saga.Refusals ?? []).Where(step => step.Value.Code is not null);
         var context = new SagaContext(id, saga.Input.Text, results, saga.Cause)
         {
+            Context = saga.Context,
+            DueAt = saga.DueAt ?? saga.StartedAt,
             Refusals = saga.RefusalsOf(saga.Step).Count,
             Refused = refused.ToImmutableDictionary(step => step.Key, step => step.Value.Code!),
             Incomplete = [.. (saga.Loops ?? []).Where(loop => loop.Value.DropsResults && loop.Key != saga.Step).Select(loop => loop.Key)],

@@ -1,3 +1,4 @@
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 
@@ -9,6 +10,9 @@ internal static class StepFailures
     internal const string NotWanted = "The request was not sent, because the saga has changed.";
 
     private const string DecideCondition = "For this saga, use 'mark-done' with the result true or false.";
+    private const string IgnoresToken = "The last attempt still runs after its timeout, so no other was made. "
+        + "Pass the cancellation token on, so that the job can stop. If it needs longer, raise its Timeout.";
+
     private const int DetailLengthMax = 500;
 
     internal static CallOutcome.Failed Of(Exception exception, SagaPlanStep step) => exception switch
@@ -24,12 +28,30 @@ internal static class StepFailures
         SagaDataException => NeedsBuild(FailureKind.NeedsBuildMidway, SagaErrorCodes.Unreadable, exception.Message),
         MissingResultException missing
             => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, missing.Message) with { MissingResult = missing.Step },
+        JobFailedException => Create(FailureKind.NeedsOperator, JobPlan.FailedCode, exception.Message),
         TimeoutException => Create(
             FailureKind.Unanswered,
             SagaErrorCodes.Timeout,
             $"There was no reply within {step.Timeout.TotalSeconds} s. It is unknown whether the command was executed."),
         _ => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, $"{exception.GetType().Name}: {exception.Message}"),
     };
+
+    /// <summary>Makes the failure of a job's attempt. Its operator sees the cause of an exception too, which often says more.</summary>
+    internal static CallOutcome.Failed OfJob(Exception exception, SagaPlanStep step)
+    {
+        var failure = exception switch
+        {
+            TimeoutException => Create(
+                FailureKind.Unanswered, SagaErrorCodes.Timeout, $"The job did not end within its timeout of {step.Timeout}."),
+            StepMethodException { InnerException: null } => Create(FailureKind.Unanswered, SagaErrorCodes.Timeout, IgnoresToken),
+            StepMethodException { InnerException: { } thrown }
+                => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, $"{thrown.GetType().Name}: {thrown.Message}"),
+            _ => Of(exception, step),
+        };
+        var cause = exception.GetBaseException();
+        if (cause == exception || failure.Detail.Contains(cause.Message, StringComparison.Ordinal)) return failure;
+        return Create(failure.Kind, failure.Code, $"{failure.Detail} ---> {cause.GetType().Name}: {cause.Message}");
+    }
 
     /// <summary>Makes the failure for an exception that the definition's code has thrown while it made a command or a list.</summary>
     internal static CallOutcome.Failed OfDefinition(Exception exception, SagaBlueprint blueprint, bool inDoubt) => exception switch

@@ -1,0 +1,87 @@
+using Actors.Sagas;
+
+namespace Actors.Jobs;
+
+/// <summary>Configures the limits and retries of a job class. A change also applies to the jobs that are already enqueued.</summary>
+/// <typeparam name="TInput">The job's input.</typeparam>
+public sealed class JobBuilder<TInput>
+    where TInput : class
+{
+    /// <summary>Leaves most of a pool of database connections, which usually has 100, to the application's requests.</summary>
+    private const int DefaultConcurrency = 20;
+
+    private readonly SagaStepBuilder<TInput> _run = new(SagaPlanStep.Create(JobPlan.RunStep, SagaStepClass.Compensatable));
+    private SagaStepBuilder<TInput>? _hold;
+
+    // A job is known to run at least once, so an operator can retry it for as long as its receipt lasts.
+    internal JobBuilder()
+        => _run.WithoutUndo().Timeout(SagaRules.DurationMax).ConcurrencyMax(DefaultConcurrency).KeyLifetime(JobPlan.KeyLifetime);
+
+    /// <summary>
+    /// Lets at most a number of jobs with the same key run at once, in the whole cluster. The others wait in order, which uses no attempt
+    /// and no timeout. A job gives its place up while it waits 5 s or more for a retry, and when it has failed.
+    /// </summary>
+    /// <param name="key">Returns the name of a semaphore, such as one for each tenant. Other jobs, sagas and processes can share it.</param>
+    /// <param name="permits">How many can run at once. 1 to 1,000.</param>
+    /// <exception cref="InvalidOperationException">The job already has such a limit.</exception>
+    public JobBuilder<TInput> Hold(Func<SagaContext<TInput>, string> key, int permits = 1)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        if (_hold is not null) throw new InvalidOperationException("It calls Hold twice. Use one key.");
+        _hold = new SagaStepBuilder<TInput>(SagaPlanStep.Create(JobPlan.HoldStep, SagaStepClass.Hold));
+        _hold.Take(key, permits == 1 ? null : permits, timeout: null);
+        return this;
+    }
+
+    /// <summary>Sets how many of these jobs each silo runs at once. 1 to 10,000. Default: 20.</summary>
+    /// <exception cref="InvalidOperationException">The number is out of range.</exception>
+    public JobBuilder<TInput> ConcurrencyMax(int jobs)
+    {
+        _run.ConcurrencyMax(jobs);
+        return this;
+    }
+
+    /// <summary>Sets how long an attempt may take. Then its token is signalled, and it is retried. 10 ms to 1 h. Default: 1 h.</summary>
+    public JobBuilder<TInput> Timeout(TimeSpan timeout)
+    {
+        _run.Timeout(timeout);
+        return this;
+    }
+
+    /// <summary>Sets how often a job is tried before it has failed. Default: 200 times in 8 to 16 hours.</summary>
+    /// <param name="attempts">The number of attempts, including the first. 1 to 10,000.</param>
+    /// <param name="delay">The delay after the first attempt. It doubles each time, up to 5 minutes or itself. Default: 1 s.</param>
+    public JobBuilder<TInput> Retry(int attempts, TimeSpan? delay = null)
+    {
+        var first = delay ?? TimeSpan.FromSeconds(1);
+        var longest = DefaultRetries.Outage.DelayMax;
+        _run.Retry(new SagaRetry { Attempts = attempts, Delay = first, DelayMax = first > longest ? first : longest });
+        return this;
+    }
+
+    internal SagaBlueprint ToBlueprint<TJob>()
+        where TJob : IJob<TInput>
+    {
+        _run.Do<TJob>(RunAsync);
+        var name = new SagaAttribute(JobAttribute.NameOf(typeof(TInput)));
+        var blueprint = new SagaBlueprint<TInput>(name, deadline: null, computedDeadline: null, _hold is null ? [_run] : [_run, _hold]);
+        blueprint.BecomeJob();
+        return blueprint;
+    }
+
+    private static async Task RunAsync<TJob>(TJob job, SagaContext<TInput> saga, CancellationToken cancellationToken)
+        where TJob : IJob<TInput>
+    {
+        var context = new JobContext
+        {
+            Id = saga.Id,
+            IdempotencyKey = saga.Invocation.IdempotencyKey,
+            Attempt = saga.Data.Attempt,
+            DueAt = saga.DueAt,
+            Context = saga.Context,
+            Invocation = saga.Invocation,
+            OnProgress = saga.Data.OnProgress,
+        };
+        await job.RunAsync(saga.Input, context, cancellationToken).ConfigureAwait(false);
+    }
+}

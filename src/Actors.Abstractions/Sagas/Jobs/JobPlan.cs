@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using Actors.Commands;
+using Actors.Sagas;
+
+namespace Actors.Jobs;
+
+/// <summary>The plan of a job: one step that calls its class. Actors.Runtime/Sagas/Machine/jobs.md has the rules.</summary>
+internal static class JobPlan
+{
+    internal const string RunStep = "run";
+
+    /// <summary>Declares the job's lock. The saga never reaches it, and takes the lock because its one step needs it.</summary>
+    internal const string HoldStep = "limit";
+
+    /// <summary>Jobs have no versions, so every build must continue every job, whichever limits it has.</summary>
+    internal const string Hash = "job";
+
+    /// <summary>The code of a job that has thrown <see cref="JobFailedException"/>.</summary>
+    internal const string FailedCode = "job-failed";
+
+    internal static TimeSpan KeyLifetime => DurableCommand.StepRetention;
+
+    internal static SagaPlan Of(SagaPlan plan) => plan with
+    {
+        Hash = Hash,
+        Steps = plan.Steps is [var run, var hold] ? [run with { Hold = HoldStep }, hold with { Do = null }] : plan.Steps,
+    };
+
+    /// <summary>Returns everything that is wrong with the job's settings.</summary>
+    internal static ImmutableArray<string> Validate(SagaPlan plan)
+    {
+        var faults = plan.Steps.SelectMany(step => SagaRules.Validate(step, afterPivot: false)).Select(fault => $"It {fault}");
+        if (Names.ValidateType("job name", plan.Definition) is not { } name) return [.. faults];
+        return [$"{name.Detail} Name it with [Job] on its input.", .. faults];
+    }
+}

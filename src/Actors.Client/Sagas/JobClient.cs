@@ -1,0 +1,74 @@
+using System.Security.Cryptography;
+using Actors.Sagas;
+
+namespace Actors.Jobs;
+
+/// <summary>Enqueues and finds jobs. Get it from <see cref="ActorsClient.Jobs"/>.</summary>
+public sealed class JobClient
+{
+    private readonly SagaClient _sagas;
+    private readonly TimeProvider _time;
+
+    internal JobClient(SagaClient sagas, TimeProvider time) => (_sagas, _time) = (sagas, time);
+
+    /// <summary>Enqueues the job of an input. Returns when that is durable. To commit it with your own rows, use <c>db.Enqueue</c>.</summary>
+    /// <param name="input">The input of a registered job.</param>
+    /// <param name="options">The job's id, time and tags. With an id, a repeat of this call finds the first job.</param>
+    /// <param name="cancellationToken">Stops waiting. The job may still be enqueued.</param>
+    /// <example>
+    /// <code>
+    /// JobHandle job = await actors.Jobs.EnqueueAsync(new Letter("ada@example.com"), new() { Delay = TimeSpan.FromDays(2) });
+    /// </code>
+    /// </example>
+    /// <exception cref="ActorsException">
+    /// The job is not registered (<see cref="ActorsErrorCode.UnknownSagaDefinition"/>), the arguments are invalid, its id belongs to
+    /// another job (<see cref="ActorsErrorCode.SagaInputDiffers"/>), or the call failed.
+    /// </exception>
+    public async Task<JobHandle> EnqueueAsync(object input, JobOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var (request, refusal) = JobRequest.Read(input, options, _time.GetUtcNow());
+        if (refusal is not null) throw new ActorsException(refusal);
+        return (await EnqueueAsync(request, options?.At, cancellationToken).ConfigureAwait(false)).Handle;
+    }
+
+    /// <summary>Returns a handle for a job. It does not call the service, and the job need not exist.</summary>
+    /// <typeparam name="TInput">The job's input.</typeparam>
+    /// <exception cref="ActorsException">The id is invalid, or the type is the job's class instead of its input.</exception>
+    public JobHandle Get<TInput>(string id)
+        where TInput : class
+        => JobRequest.ValidateInputType(typeof(TInput)) is { } wrong
+            ? throw new ActorsException(wrong)
+            : Get(JobAttribute.NameOf(typeof(TInput)), id);
+
+    /// <summary>Returns a handle for a job. It does not call the service, and the job need not exist.</summary>
+    /// <exception cref="ActorsException">The name or the id is invalid.</exception>
+    public JobHandle Get(string name, string id)
+    {
+        if ((Names.ValidateType("job name", name) ?? Names.Validate("job id", id)) is { } wrong) throw new ActorsException(wrong);
+        return new JobHandle(_sagas.Get(name, id));
+    }
+
+    /// <param name="request">The job.</param>
+    /// <param name="at">The time that the caller has named, or null. A delay gives another time in each repeat.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    internal async Task<(JobHandle Handle, JobDescription Job, bool Created)> EnqueueAsync(
+        JobRequest request, DateTimeOffset? at, CancellationToken cancellationToken)
+    {
+        var start = request.ToStart(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
+        var handle = Get(request.Name, request.Id);
+        var done = await handle.Saga.SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken)
+            .ConfigureAwait(false);
+        var job = handle.Describe(done.Saga);
+        if (done.Created || FindDifference(job, at) is not { } difference) return (handle, job, done.Created);
+        var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id.";
+        throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
+    }
+
+    /// <summary>Returns why the job with the same id and input will not do what this caller asks for, or null.</summary>
+    private static string? FindDifference(JobDescription first, DateTimeOffset? at)
+    {
+        if (first.Status == JobStatus.Cancelled) return "was cancelled";
+        if (!first.Context.Equals(ActorsContext.Current)) return "was enqueued in another context";
+        return at is null || at == first.DueAt ? null : $"is due at {SagaTime.Format(first.DueAt)}";
+    }
+}

@@ -1,0 +1,35 @@
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Sagas;
+
+/// <summary>Writes the log entries that differ between a job and another saga.</summary>
+internal sealed partial class JobLog(string job, string id, ILogger logger)
+{
+    /// <inheritdoc cref="SagaLog.AttemptFailed"/>
+    internal void AttemptFailed(FailedAttempt failed, SagaState? after)
+    {
+        var (attempt, failure) = failed;
+
+        // To wait for a limit is no failure, nor is it one to stop when asked to.
+        if (failure.Kind.IsPending()) return;
+        if (failure.Exception is null && after?.Status == SagaStatus.Compensated) return;
+        var level = after.Phase() == SagaPhase.Stuck ? LogLevel.Error : LogLevel.Warning;
+        LogAttemptFailed(level, failure.Exception, job, id, attempt.Number, failure.Code, failure.Detail);
+    }
+
+    internal void Failed(string code, string detail) => LogFailed(job, id, code, detail);
+
+    internal void NotCancelled() => LogNotCancelled(job, id);
+
+    [LoggerMessage(Message = "Job '{Job}/{JobId}': attempt {Attempt} failed ({Code}): {Detail}")]
+    private partial void LogAttemptFailed(
+        LogLevel level, Exception? exception, string job, string jobId, int attempt, string code, string detail);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Job '{Job}/{JobId}' has failed ({Code}): {Detail} Retry or cancel it.")]
+    private partial void LogFailed(string job, string jobId, string code, string detail);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' was cancelled while it ran, and has still succeeded. To let it stop, pass its cancellation token on.")]
+    private partial void LogNotCancelled(string job, string jobId);
+}
