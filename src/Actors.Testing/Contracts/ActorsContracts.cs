@@ -46,7 +46,7 @@ public static class ActorsContracts
         var roots = ContractRoots.Find(types, sagas);
         if (roots.Count == 0)
         {
-            throw new ActorsContractException("The assembly has no entities, sagas or events. Pass the one that defines them.");
+            throw new ActorsContractException("The assembly has no entities, sagas, jobs or events. Pass the one that defines them.");
         }
 
         var current = ContractWriter.Describe(roots) with { Steps = ContractSteps.Describe(sagas), Unchecked = Gaps(types, sagas) };

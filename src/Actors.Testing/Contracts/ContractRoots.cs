@@ -3,7 +3,9 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Actors.Contracts;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Subscriptions;
 
 namespace Actors.Testing.Contracts;
@@ -20,6 +22,7 @@ internal static class ContractRoots
     private const string StepResult = ": result of step ";
     private const string Signal = ": signal ";
     private const string Input = ": input";
+    private const string Job = "job ";
     private const string Item = ": item of ";
 
     // These are read only by the steps that have their types, and the steps are compared themselves.
@@ -29,7 +32,7 @@ internal static class ContractRoots
     {
         var declared = types
             .OrderBy(type => type.FullName, StringComparer.Ordinal)
-            .SelectMany(type => OfEntity(type).Concat(OfSaga(type)).Concat(OfCode(type)));
+            .SelectMany(type => OfEntity(type).Concat(OfSaga(type)).Concat(OfJob(type)).Concat(OfCode(type)));
 
         // The steps come last, so that the numbers in the files of earlier releases keep their meaning.
         var roots = new SortedDictionary<string, Type>(StringComparer.Ordinal);
@@ -61,6 +64,12 @@ internal static class ContractRoots
     internal static string? ExplainGone(string root)
     {
         if (Array.Exists(MayGo, kind => root.Contains(kind, StringComparison.Ordinal))) return null;
+        if (root.StartsWith(Job, StringComparison.Ordinal))
+        {
+            return $"'{root}' was not found. If its input was renamed, put [Job(\"{root.Split(' ', ':')[1]}\")] on that record. "
+                + "If no such job is left to run, delete its line from the file.";
+        }
+
         if (root.EndsWith(Input, StringComparison.Ordinal) && root[..^Input.Length].Split(' ') is [_, _, var version, ..])
         {
             return $"'{root}' was not found. Keep the class of version {version} while its sagas run, with its name and its old steps. "
@@ -98,6 +107,9 @@ internal static class ContractRoots
             if (Is(part, typeof(SagaDefinition<>))) yield return ($"{SagaOf(type)}{Input}", part.GenericTypeArguments[0]);
         }
     }
+
+    private static IEnumerable<(string Name, Type Type)> OfJob(Type type)
+        => JobRegistration.Of(type).Select(job => ($"{Job}{JobAttribute.NameOf(job.Input)}{Input}", job.Input));
 
     private static IEnumerable<(string Name, Type Type)> OfSteps(string saga, SagaBlueprint blueprint)
     {

@@ -1,0 +1,74 @@
+using Actors.Jobs;
+using Actors.Sagas;
+using Actors.Sagas.Definitions;
+using Actors.Testing;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using static Actors.Tests.Sagas.JobHost;
+
+namespace Actors.Tests.Sagas;
+
+public sealed class JobRegistrationTests
+{
+    public static TheoryData<Action<JobBuilder<Letter>>, string> BadSettings => new()
+    {
+        { job => job.Retry(attempts: 0), "It has a retry with 0 attempts." },
+        { job => job.Timeout(TimeSpan.FromHours(2)), "It has a timeout of 02:00:00. Use 10 ms to 1 h." },
+        { job => job.ConcurrencyMax(0), "It has a ConcurrencyMax of 0." },
+        { job => job.Hold(_ => "key", permits: 0), "It has 0 permits." },
+        { job => job.Hold(_ => "one").Hold(_ => "two"), "It calls Hold twice." },
+    };
+
+    [Theory]
+    [MemberData(nameof(BadSettings), DisableDiscoveryEnumeration = true)]
+    public void Bad_settings_are_faults(Action<JobBuilder<Letter>> configure, string fault)
+    {
+        var registry = new SagaRegistry([], jobs: [new JobRegistration(typeof(Scripted), typeof(Letter), configure)]);
+
+        Assert.Contains(fault, Assert.Single(registry.Faults), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_name_belongs_to_one_job_or_saga()
+    {
+        var jobs = JobRegistration.Of(typeof(Scripted)).Concat(JobRegistration.Of(typeof(Rival)));
+
+        var faults = new SagaRegistry([new SagaDefinitionType(typeof(Onboard))], jobs: jobs).Faults;
+
+        Assert.Contains(faults, fault => fault.Contains("Scripted has its name, 'letter'", StringComparison.Ordinal));
+        Assert.Contains(faults, fault => fault.Contains("A saga class has its name, 'onboard'", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Jobs_go_on_when_a_deployment_removes_or_adds_their_limit()
+    {
+        var (script, hasLimit) = (new Scripts(), true);
+        await using var host = await ActorsTestHost.StartAsync(actors =>
+        {
+            actors.AddJob<Scripted, Letter>(job => _ = hasLimit ? job.Hold(_ => "mail") : job);
+            actors.AddJob<Scripted, Fragile>(job => _ = hasLimit ? job : job.Hold(_ => "mail"));
+            actors.Services.AddSingleton(script).AddScoped<Tenant>();
+        });
+        script.Work["running"] = (_, _, token) => hasLimit ? Task.Delay(Timeout.Infinite, token) : Task.CompletedTask;
+        script.Work["waiting"] = script.Work["later"] = (_, _, _) => Task.CompletedTask;
+        await host.Client.Jobs.EnqueueAsync(new Letter(), new() { Id = "running" }, Cancel);
+        await Eventually.HoldsAsync(() => !script.Calls.IsEmpty);
+        var waiting = await host.Client.Jobs.EnqueueAsync(new Letter(), new() { Id = "waiting" }, Cancel);
+        await Eventually.HoldsAsync(async () => (await waiting.Saga.DescribeAsync(Cancel)).WaitsFor == SagaWaitReason.Lock);
+        await host.Client.Jobs.EnqueueAsync(new Fragile(), new() { Id = "later", Delay = TimeSpan.FromMinutes(30) }, Cancel);
+
+        hasLimit = false;
+        await host.RestartAsync(crash: true);
+        await host.AdvanceAsync(TimeSpan.FromHours(1));
+
+        JobHandle[] jobs = [host.Client.Jobs.Get<Letter>("running"), host.Client.Jobs.Get<Letter>("waiting"), host.Client.Jobs.Get<Fragile>("later")];
+        Assert.All(await Task.WhenAll(jobs.Select(StopAsync)), job => Assert.Equal(JobStatus.Succeeded, job.Status));
+    }
+
+    private sealed class Rival : IJob<Letter>, IJob<LikeSaga>
+    {
+        public Task RunAsync(Letter input, JobContext job, CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task RunAsync(LikeSaga input, JobContext job, CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}

@@ -1,0 +1,90 @@
+using Actors.Jobs;
+using Actors.Sagas;
+using Actors.Tests.Support;
+using static Actors.Tests.Sagas.JobHost;
+
+namespace Actors.Tests.Sagas;
+
+/// <summary>The context of a request reaches the jobs and steps that it has caused, and no others.</summary>
+[Collection(nameof(JobHost))]
+public sealed class StepContextTests(JobHost host)
+{
+    [Fact]
+    public async Task A_job_runs_in_its_tenant_and_passes_it_on_whoever_retries_it()
+    {
+        string? tenantOfNext = null;
+        JobHandle? next = null;
+        JobHandle job;
+        using (ActorsContext.Set("tenant", "acme"))
+        {
+            job = await host.EnqueueAsync(new Letter(), EnqueueNextAsync, new() { Delay = TimeSpan.FromDays(300) });
+        }
+
+        using (ActorsContext.Set("tenant", "operator")) await job.RetryAsync(cancellationToken: Cancel);
+        await StopAsync(job);
+        await StopAsync(next!);
+
+        Assert.Equal("acme", tenantOfNext);
+
+        async Task EnqueueNextAsync(JobContext run, Tenant tenant, CancellationToken token)
+            => next = await host.EnqueueAsync(new Letter(), (_, own, _) => Task.FromResult(tenantOfNext = own.Id));
+    }
+
+    [Theory]
+    [InlineData("acme")]
+    [InlineData(null)]
+    public async Task Steps_children_and_undos_run_in_the_context_of_the_start(string? tenant)
+    {
+        SagaHandle saga;
+        using (ActorsContext.Set("tenant", tenant)) saga = await host.Host.Client.Sagas.StartAsync<Onboard>(NewId(), new Letter(), null, Cancel);
+        await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Step == "confirm");
+
+        using (ActorsContext.Set("tenant", "operator")) await saga.CancelAsync(cancellationToken: Cancel);
+        await saga.WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        Assert.Equal([$"create {tenant}", $"delete {tenant}"], host.Script.CallsOf(saga.Id));
+        Assert.Equal([$"dns {tenant}"], host.Script.CallsOf($"{saga.Id}-{tenant}"));
+        var scope = host.Log.Entries.Single(entry => entry.Text == $"{saga.Id} delete").Scope;
+        Assert.Equal((saga.Id, "create", tenant), (scope["SagaId"], scope["Step"], scope.GetValueOrDefault("Context.tenant")));
+    }
+
+    [Theory]
+    [InlineData("throws", 0, "The context has no value 'user'. It has 'filter'.")]
+    [InlineData("skips", 0, "The filter TenantFilter has returned without calling 'proceed'")]
+    [InlineData("swallows", 2, "IOException")]
+    [InlineData("repeats", 2, "The filter TenantFilter has called 'proceed' twice")]
+    public async Task A_filter_cannot_make_a_job_count_as_done(string mistake, int calls, string error)
+    {
+        using var filter = ActorsContext.Set("filter", mistake);
+        var job = await host.EnqueueAsync(new Fragile(), (_, _, _) => mistake == "swallows" ? throw new IOException() : Task.CompletedTask);
+
+        var failed = await StopAsync(job);
+
+        Assert.Equal((JobStatus.Failed, calls), (failed.Status, host.Script.CallsOf(job.Id).Length));
+        Assert.Contains(error, failed.Error!.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_purge_erases_the_context_and_leaves_a_job()
+    {
+        using var tenant = ActorsContext.Set("tenant", "leaving");
+        var job = await host.EnqueueAsync(new Letter(), (_, _, _) => Task.CompletedTask);
+        await StopAsync(job);
+
+        await job.Saga.PurgeAsync(cancellationToken: Cancel);
+
+        var purged = await job.DescribeAsync(Cancel);
+        Assert.Equal((JobStatus.Succeeded, true, 0), (purged.Status, purged.IsPurged, purged.Context.Count));
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("two words", 1)]
+    [InlineData("tenant", 1019)]
+    public void A_context_that_is_invalid_or_too_large_is_refused_where_it_is_set(string name, int length)
+    {
+        Assert.Throws<ArgumentException>(() => ActorsContext.Set(name, new string('x', length)));
+
+        Assert.Empty(ActorsContext.Current);
+    }
+}
