@@ -34,12 +34,14 @@ internal static class JobMachine
     /// <summary>Ends the job. If an attempt is in flight, only its end tells whether the job has succeeded, so this waits for it.</summary>
     public static SagaDecision Cancel(DecisionContext context, SagaState job, SagaError cause)
     {
-        if (job.Phase().HasDriver() && context.InFlight.Requests is [_, ..])
-        {
-            var stopping = job with { Job = job.Job! with { Cancellation = cause } };
-            return SagaDecisions.Write(context.Image, stopping, SagaAction.None.Instance, DueChange.Keep);
-        }
+        var isInFlight = job.Phase().HasDriver() && context.InFlight.Requests is [_, ..];
+        if (!isInFlight) return EndCancelled(context, job, cause);
+        var stopping = job with { Job = job.Job! with { Cancellation = cause } };
+        return SagaDecisions.Write(context.Image, stopping, SagaAction.None.Instance, DueChange.Keep);
+    }
 
+    public static SagaDecision EndCancelled(DecisionContext context, SagaState job, SagaError cause)
+    {
         var ended = context.NewRound(job) with { Direction = SagaDirection.Backward, Step = null, Cause = cause };
         return context.End(ended, SagaStatus.Compensated);
     }

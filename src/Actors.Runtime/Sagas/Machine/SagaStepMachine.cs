@@ -23,6 +23,7 @@ internal static class SagaStepMachine
         if (round.Count == 0) return context.Ignore();
 
         var saga = context.Saga!;
+        if (saga.Job?.Cancellation is { } cancellation) return JobMachine.EndCancelled(context, saga, cancellation);
         var decisive = round.Find(failed => MoveOf(failed) == SagaMove.AwaitBuild)
             ?? round.Find(failed => failed.Failure.Kind is FailureKind.NeedsOperator or FailureKind.Replayed)
             ?? round.Find(failed => MoveOf(failed) != SagaMove.Repeat)
@@ -35,7 +36,7 @@ internal static class SagaStepMachine
             SagaMove.SendNewRequest => SendNewRequest(context, saga, decisive, jitter),
             SagaMove.SkipForSignal => Skip(context, NoteEndOfRequest(context, saga, decisive)),
             SagaMove.SkipRefused => SkipRefused(context, saga, decisive),
-            SagaMove.Compensate => SagaCompensation.Begin(context, GivenUp(), saga.Job?.Cancellation ?? error, DueChange.Keep),
+            SagaMove.Compensate => SagaCompensation.Begin(context, GivenUp(), error, DueChange.Keep),
             SagaMove.GetStuck => context.GetStuck(GivenUp(), new SagaIncident.GaveUp(IsRestored: false, error)),
             SagaMove.GetStuckRestored => context.GetStuck(GivenUp(), new SagaIncident.GaveUp(IsRestored: true, error)),
             _ => throw new UnreachableException("A failure cannot advance a saga."),

@@ -23,8 +23,6 @@ internal static class SagaTable
 
             // The decision that has taken the saga away from this request has put it in doubt if it was in flight.
             _ when !SagaRounds.IsAwaited(saga, plan, attempt.Request) => SagaMove.Ignore, // 2
-            // A job that was cancelled during an attempt ends with that attempt.
-            Failed when saga!.Job?.Cancellation is not null => SagaMove.Compensate, // 2a
             Failed { Kind: NeedsBuild or NeedsBuildMidway } => SagaMove.AwaitBuild, // 3
             Done => SagaMove.Advance, // 4
 

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using Actors.Jobs;
+using Actors.Testing;
+using Actors.Tests.Support;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Actors.Manual.Tests.Jobs;
+
+/// <summary>The examples of "Background jobs", "Delay, limit and watch jobs" and "Tenants and users" that the sample lacks.</summary>
+[SecondTier]
+public sealed class JobExamples
+{
+    [Fact]
+    public void The_first_page_has_at_most_two_screens()
+        => Assert.InRange(File.ReadAllLines(Path.Combine(Repository.Root, "docs", "jobs.md")).Length, 1, 70);
+
+    [Fact]
+    public void The_first_page_registers_its_job()
+    {
+        var builder = WebApplication.CreateBuilder();
+        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJob<SendMail>());
+        builder.Services.AddActorsOutbox<AppDb>();
+
+        Assert.Contains(builder.Services, service => service.ServiceType == typeof(SendMail) && service.Lifetime == ServiceLifetime.Scoped);
+    }
+
+    [Fact]
+    public async Task A_reminder_is_sent_after_its_delay_unless_it_is_cancelled()
+    {
+        using var folder = new TempFolder();
+        ConcurrentQueue<string> sent = [];
+        await using var host = await ActorsTestHost.StartAsync(actors =>
+        {
+            actors.AddJob<SendMail>().Services.AddSingleton(sent).AddActorsOutbox<AppDb>();
+            actors.Services.AddDbContext<AppDb>(options => options.UseSqlite($"Data Source={folder.Combine("app.db")};Pooling=False"));
+        });
+        await using var scope = host.Services.CreateAsyncScope();
+        var db = scope.ServiceProvider.GetRequiredService<AppDb>();
+        await db.Database.EnsureCreatedAsync();
+
+        foreach (var email in new[] { "ada@example.com", "bob@example.com" })
+        {
+            db.Enqueue(new Letter(email, "Please confirm your address."), new() { Id = $"remind-{email}", Delay = TimeSpan.FromDays(2) });
+            await db.SaveChangesAsync();
+            if (email == "bob@example.com") continue;
+            db.CancelJob<Letter>($"remind-{email}");
+            await db.SaveChangesAsync();
+        }
+
+        await host.SettleAsync();
+        Assert.Empty(sent);
+        await host.AdvanceAsync(TimeSpan.FromHours(49));
+        await host.SettleAsync();
+        Assert.Equal(["bob@example.com"], sent);
+    }
+
+    [Fact]
+    public async Task An_observer_sees_the_progress()
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<Exporter>());
+        var (actors, id, cancellationToken) = (host.Client, "export-1", Cancel);
+        (JobStatus, int?) last = default;
+        Func<JobStatus, int?, Task> show = (status, percent) => Task.FromResult(last = (status, percent));
+        await actors.Jobs.EnqueueAsync(new Export(), new() { Id = id });
+
+        await ObserveAsync().WaitAsync(Eventually.DefaultTimeout);
+
+        Assert.Equal((JobStatus.Succeeded, 50), last);
+
+        async Task ObserveAsync()
+        {
+            await foreach (var job in actors.Jobs.Get<Export>(id).ObserveAsync(cancellationToken))
+            {
+                await show(job.Status, job.Progress?.Percent);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_job_starts_work_for_each_tenant()
+    {
+        ConcurrentQueue<string> reported = [];
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<Reports>().Services.AddSingleton(reported));
+
+        await host.Client.Jobs.EnqueueAsync(new Night(["acme", "globex"]));
+        await host.SettleAsync();
+
+        Assert.Equal(["acme", "globex"], reported.Order());
+    }
+
+    public sealed record Letter(string To, string Text);
+
+    public sealed record Export;
+
+    public sealed record Night(string[] Tenants);
+
+    public sealed record Report;
+
+    public sealed class AppDb(DbContextOptions<AppDb> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActors();
+    }
+
+    public sealed class SendMail(ConcurrentQueue<string> sent) : IJob<Letter>
+    {
+        public Task RunAsync(Letter input, JobContext job, CancellationToken cancellationToken)
+        {
+            sent.Enqueue(input.To);
+            return Task.CompletedTask;
+        }
+    }
+
+    public sealed class Exporter : IJob<Export>
+    {
+        public Task RunAsync(Export input, JobContext job, CancellationToken cancellationToken)
+        {
+            job.ReportProgress(50, "Reading the file");
+            return Task.CompletedTask;
+        }
+    }
+
+    public sealed class Reports(ActorsClient actors, ConcurrentQueue<string> reported) : IJob<Night>, IJob<Report>
+    {
+        public async Task RunAsync(Night input, JobContext job, CancellationToken cancellationToken)
+        {
+            var tenants = input.Tenants;
+            foreach (var tenant in tenants)
+            {
+                using var context = ActorsContext.Set("tenant", tenant);
+                await actors.Jobs.EnqueueAsync(new Report(), new() { Id = $"{job.Id}-{tenant}" }, cancellationToken);
+            }
+        }
+
+        public Task RunAsync(Report input, JobContext job, CancellationToken cancellationToken)
+        {
+            reported.Enqueue(ActorsContext.Current["tenant"]);
+            return Task.CompletedTask;
+        }
+    }
+}
