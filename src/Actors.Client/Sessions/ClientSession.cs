@@ -41,6 +41,8 @@ internal sealed class ClientSession : IAsyncDisposable
     internal static async Task<ClientSession> OpenAsync(
         SessionClient sessions, Func<ClientSession, SessionNote, Task> release, OpenSession command, TimeProvider time)
     {
+        // All callers of the process share the session.
+        ActorsContext.Empty.Enter();
         var id = Guid.NewGuid().ToString("N");
         var (open, sent) = await sessions.OpenSentAsync(id, command, CancellationToken.None).ConfigureAwait(false);
         return new ClientSession(sessions, release, id, open.Ttl, sent, time);

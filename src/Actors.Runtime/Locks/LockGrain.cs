@@ -182,6 +182,8 @@ internal sealed partial class LockGrain(
 
     private async Task AdvanceAsync()
     {
+        // It serves the waiters, and not the caller that has made room.
+        ActorsContext.Empty.Enter();
         try
         {
             await ApplyAsync(LockMachine.Advance);
