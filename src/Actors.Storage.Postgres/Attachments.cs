@@ -28,10 +28,15 @@ internal static class Attachments
             .Text("data", row => row.Item.Data)
             .Text("by", row => row.Item.By)
             .Id("id", row => row.Item.Id ?? Guid.NewGuid());
+
+        // Without metadata, the statement also works in a database that does not have the column yet.
+        var hasMetadata = rows.Events.Exists(row => row.Item.Metadata is not null);
+        if (hasMetadata) input.Text("metadata", row => row.Item.Metadata);
+        var (column, value) = hasMetadata ? (", metadata", ", i.metadata") : ("", "");
         return $"""
-            insert into actors.event (txid, kind, key, version, type, data, by, id)
+            insert into actors.event (txid, kind, key, version, type, data, by, id{column})
             select (select (pg_current_xact_id()::text::bigint + {parameters.Add(Sql.Long(server.EventOffset))})::text::xid8),
-                i.kind, i.key, i.version, i.type, i.data, i.by, i.id
+                i.kind, i.key, i.version, i.type, i.data, i.by, i.id{value}
             from {input.NumberedTable} where {isWritten}
             order by i.ord
             """;

@@ -20,6 +20,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     private readonly PostgresStorageOptions _options;
     private readonly PostgresFeed _feed;
     private readonly ListIndexBuilder _indexes;
+    private readonly MetadataColumn _metadata;
     private readonly PostgresSiloMarks _marks;
     private readonly ClockWatch _clock;
     private readonly DiskReserve _reserve;
@@ -45,7 +46,8 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         _member = new PostgresMember(_sources, _start, options, _time, _logger);
         _lists = new GuardedSource(_sources.Lists, _member.Guard);
         _commits = new CommitThreads(new PostgresCommitter(_sources.Commits, _member, options), options.Lanes);
-        _feed = new PostgresFeed(_member.Reads, _member.Guard, options.HalfSentAge);
+        _metadata = new MetadataColumn(options, _logger);
+        _feed = new PostgresFeed(_member.Reads, _member.Guard, _metadata, options.HalfSentAge);
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
         _marks = new PostgresSiloMarks(options, _member.Place);
         _clock = new ClockWatch(_member.Place, _time, _logger);
@@ -54,6 +56,9 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     }
 
     public int Lanes { get; }
+
+    /// <inheritdoc/>
+    public bool KeepsEventMetadata => !_metadata.IsMissing;
 
     public string Id => WrapperProbe.ReportId(this, _member.Id);
 
@@ -78,6 +83,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         async Task MigrateAsync(NpgsqlConnection connection, CancellationToken cancel)
         {
             await PostgresSchema.MigrateAsync(connection, slots, _options, _logger, cancel).ConfigureAwait(false);
+            await _metadata.StartAsync(connection, cancel).ConfigureAwait(false);
             await _member.Guard.OpenAsync(connection, cancel).ConfigureAwait(false);
             await _member.UpdateFenceAsync(connection, cancel).ConfigureAwait(false);
         }
@@ -87,6 +93,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     {
         ArgumentNullException.ThrowIfNull(writes);
         WrapperProbe.Report(_member, writes);
+        if (_metadata.IsMissing) writes = [.. writes.Select(WithoutTraces)];
         return _commits.CommitAsync(_indexes.HasColumn ? writes : [.. writes.Select(write => write with { Start = StartQuery.Unknown })]);
     }
 
@@ -159,9 +166,14 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
 
     public async ValueTask DisposeAsync()
     {
+        await _metadata.DisposeAsync().ConfigureAwait(false);
         await _indexes.DisposeAsync().ConfigureAwait(false);
         await _commits.DisposeAsync().ConfigureAwait(false);
         await _marks.DisposeAsync().ConfigureAwait(false);
         await _sources.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>A context stays, so that its write fails if a wrapper claims that the column exists.</summary>
+    private static RecordWrite WithoutTraces(RecordWrite write)
+        => write with { Events = [.. write.Events.Select(one => one.HasContext ? one : one with { Metadata = null })] };
 }

@@ -4,7 +4,7 @@ using Npgsql;
 namespace Actors.Storage.Postgres;
 
 /// <summary>Reads events in commit order. See <see cref="FeedOrder"/>.</summary>
-internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, TimeSpan halfSentAge)
+internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, MetadataColumn metadata, TimeSpan halfSentAge)
 {
     private const int PurgeChunk = 1000;
     private const string Floor = "select value from actors.meta where key = 'feed_floor'";
@@ -15,15 +15,20 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Time
 
     internal async Task<FeedPage> ReadAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
     {
+        var ofRow = metadata.Value;
+        var bytes = $"octet_length(data) + coalesce(octet_length({ofRow}), 0)";
         var page = await source.QueryAsync(
             ReadAsync, cancellationToken,
             FeedOrder.Settle(),
             Sql.Command(
                 $"""
-                select txid, position, id, kind, key, version, type, data, at, by, through >= {FeedPage.DataLengthMax} as is_cut from (
-                    select *, sum(octet_length(data)) over (order by txid, position rows unbounded preceding) as through from actors.event
+                select txid, position, id, kind, key, version, type, data, at, by, through >= {FeedPage.DataLengthMax} as is_cut, metadata
+                from (
+                    select txid, position, id, kind, key, version, type, data, at, by, {ofRow} as metadata, {bytes} as bytes,
+                        sum({bytes}) over (order by txid, position rows unbounded preceding) as through
+                    from actors.event e
                     where (txid, position) > ($1, $2) and {FeedOrder.Settled} order by txid, position limit $3) page
-                where through - octet_length(data) < {FeedPage.DataLengthMax} order by txid, position
+                where through - bytes < {FeedPage.DataLengthMax} order by txid, position
                 """,
                 Sql.Transaction(after.Transaction), Sql.Long(after.Row), Sql.Long(limit)),
             // Read after the events, so that events that are purged in between are reported as deleted and not skipped.
@@ -150,6 +155,7 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Time
         Data = reader.GetString(7),
         At = reader.GetFieldValue<DateTimeOffset>(8),
         By = reader.GetString(9),
+        Metadata = reader.IsDBNull(11) ? null : reader.GetString(11),
     };
 
     internal static FeedPosition Position(NpgsqlDataReader reader)

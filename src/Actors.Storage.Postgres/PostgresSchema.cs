@@ -120,7 +120,9 @@ internal static class PostgresSchema
             await SetMetaAsync(connection, "schema", version, cancellationToken).ConfigureAwait(false);
         }
 
-        if (found is null) await migration.RunAsync(ListIndexSchema.All, cancellationToken).ConfigureAwait(false);
+        if (found is not null) return;
+        await migration.RunAsync(ListIndexSchema.All, cancellationToken).ConfigureAwait(false);
+        await migration.RunAsync(MetadataColumn.Add, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task CreateMetaAsync(NpgsqlConnection connection, CancellationToken cancellationToken)

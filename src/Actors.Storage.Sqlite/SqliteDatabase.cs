@@ -22,6 +22,9 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     public int Lanes => 1;
 
+    /// <inheritdoc/>
+    public bool KeepsEventMetadata => true;
+
     public string Id => WrapperProbe.ReportId(this, _id);
 
     IStartIndex IStoreDriver.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);

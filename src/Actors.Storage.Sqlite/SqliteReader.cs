@@ -62,7 +62,8 @@ internal static class SqliteReader
         var next = FeedPosition.Later(after, floor);
         var (examined, length) = (0, 0);
         using var row = session.Query(
-            "select position, kind, key, version, type, data, at, id, by from event where position > $1 order by position limit $2", after.Row, limit);
+            "select position, kind, key, version, type, data, at, id, by, metadata from event where position > $1 order by position limit $2",
+            after.Row, limit);
         while (length < FeedPage.DataLengthMax && row.Read())
         {
             examined++;
@@ -80,8 +81,9 @@ internal static class SqliteReader
                 Data = row.GetString(5),
                 At = SqliteValues.Instant(row.GetInt64(6)),
                 By = row.GetString(8),
+                Metadata = row.IsDBNull(9) ? null : row.GetString(9),
             });
-            length += events[^1].Data.Length;
+            length += events[^1].Length;
         }
 
         return new FeedPage(events, next, Gone: false, More: examined == limit || length >= FeedPage.DataLengthMax);

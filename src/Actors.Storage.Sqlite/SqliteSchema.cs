@@ -67,10 +67,18 @@ internal static class SqliteSchema
         }
 
         if (session.Scalar("select 1 from sqlite_schema where name = 'record_start'") is null) session.Once(AddStarts);
+        AddEventMetadata(session);
         Pin(session, path, "slot_hash", Slots.HashVersion.ToString(CultureInfo.InvariantCulture));
         Pin(session, path, "slots", slots.ToString());
         return Meta(session, "id")!;
     });
+
+    /// <summary>Not a step, so that earlier builds can still use the file. It rewrites no row.</summary>
+    internal static void AddEventMetadata(SqliteSession session)
+    {
+        if (session.Scalar("select 1 from pragma_table_info('event') where name = 'metadata'") is not null) return;
+        session.Once("alter table event add column metadata text");
+    }
 
     /// <exception cref="ActorsSetupException">This build does not know the version.</exception>
     internal static int ReadVersion(SqliteSession session, string path)

@@ -104,9 +104,9 @@ internal static class SqliteWriter
         foreach (var item in write.Events)
         {
             session.Execute(
-                "insert into event (id, kind, key, version, type, data, at, by) values ($1, $2, $3, $4, $5, $6, $7, $8)",
+                "insert into event (id, kind, key, version, type, data, at, by, metadata) values ($1, $2, $3, $4, $5, $6, $7, $8, $9)",
                 SqliteValues.Bytes(item.Id ?? Guid.NewGuid()),
-                write.Key.Kind, write.Key.Key, write.NewVersion, item.Type, item.Data, SqliteValues.Micros(now), item.By);
+                write.Key.Kind, write.Key.Key, write.NewVersion, item.Type, item.Data, SqliteValues.Micros(now), item.By, item.Metadata);
         }
 
         foreach (var receipt in write.Receipts)

@@ -21,6 +21,7 @@ internal sealed class CommitQueue : IAsyncDisposable
     private readonly RecordStoreOptions _options;
     private readonly TimeProvider _time;
     private readonly CommitFaults _faults;
+    private readonly ContextGuard _contexts;
     private readonly Lock _gate = new();
     private readonly Queue<Pending> _waiting = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,6 +36,7 @@ internal sealed class CommitQueue : IAsyncDisposable
         _options = options;
         _time = time;
         _faults = new CommitFaults(logger, time);
+        _contexts = new ContextGuard(database.GetType(), logger);
         StoreInstruments.Opened(this);
     }
 
@@ -52,6 +54,7 @@ internal sealed class CommitQueue : IAsyncDisposable
 
     internal Task<WriteResult> CommitAsync(RecordWrite write)
     {
+        if (!_database.KeepsEventMetadata) _contexts.RefuseContext(write);
         var pending = new Pending(write, _time.GetTimestamp());
         Enqueue(pending);
         return pending.Task;

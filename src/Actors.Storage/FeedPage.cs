@@ -10,7 +10,7 @@ namespace Actors.Storage;
 /// </summary>
 public sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Next, bool Gone, bool More = false, TimeSpan Held = default)
 {
-    /// <summary>A page ends after the event with which its data reaches this many characters.</summary>
+    /// <summary>A page ends after the event with which its data and metadata reach this many characters.</summary>
     internal const int DataLengthMax = 512 * 1024;
 
     /// <summary>Returns the events from an index on that fit into a page.</summary>
@@ -18,7 +18,7 @@ public sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Ne
     {
         var countMax = Math.Min(limit, events.Count - first);
         var count = 0;
-        for (var length = 0L; count < countMax && length < DataLengthMax; count++) length += events[first + count].Data.Length;
+        for (var length = 0L; count < countMax && length < DataLengthMax; count++) length += events[first + count].Length;
         return count == 0 ? [] : events.GetRange(first, count);
     }
 
@@ -89,4 +89,10 @@ public sealed record StoredEvent
 
     /// <summary>Who caused it; "" if nobody is known.</summary>
     public string By { get; init; } = "";
+
+    /// <summary>The <see cref="NewEvent.Metadata"/> with which it was written.</summary>
+    public string? Metadata { get; init; }
+
+    /// <summary>The characters that count towards the size of a page.</summary>
+    internal int Length => Data.Length + (Metadata?.Length ?? 0);
 }

@@ -10,6 +10,12 @@ public interface IRecordDatabase : IAsyncDisposable
     int Lanes { get; }
 
     /// <summary>
+    /// Whether <see cref="NewEvent.Metadata"/> is stored, and read as <see cref="StoredEvent.Metadata"/>. Otherwise a write is refused if
+    /// one of its events has a context. A wrapper returns the value of the database that it wraps. Default: false.
+    /// </summary>
+    bool KeepsEventMetadata => false;
+
+    /// <summary>
     /// The id that the database got when it was created, and keeps in backups: 8 hexadecimal digits. Known after <see cref="MigrateAsync"/>.
     /// </summary>
     string Id { get; }

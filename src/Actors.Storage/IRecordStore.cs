@@ -10,6 +10,12 @@ public interface IRecordStore
     int WaitingCommandsMax { get; }
 
     /// <summary>
+    /// Whether each write either keeps its <see cref="NewEvent.Metadata"/> or is refused. Otherwise the store gets no event that has a
+    /// context. A wrapper returns the value of the store that it wraps. Default: false.
+    /// </summary>
+    bool KeepsEventMetadata => false;
+
+    /// <summary>
     /// Adds the write to the next batch and commits it; <see cref="WriteResult"/> has the definite results. Continuations without a
     /// scheduler of their own run before other callers of the batch get their results, so they must not block.
     /// </summary>

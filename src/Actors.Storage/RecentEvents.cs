@@ -129,7 +129,7 @@ internal sealed class RecentEvents(FeedPosition start)
         }
     }
 
-    internal static long CharactersOf(StoredEvent item) => item.Data.Length + EventCharacters;
+    internal static long CharactersOf(StoredEvent item) => item.Length + EventCharacters;
 
     private static bool Contains(List<FeedPosition> sorted, FeedPosition position)
     {

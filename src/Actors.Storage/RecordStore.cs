@@ -57,6 +57,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public int WaitingCommandsMax { get; }
 
+    /// <inheritdoc/>
+    public bool KeepsEventMetadata => true;
+
     public int Databases => _databases.Count;
 
     internal ILogger Logger { get; }

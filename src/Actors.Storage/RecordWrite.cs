@@ -115,6 +115,15 @@ public enum WriteAction
 /// <summary>An event to append with a write. <see cref="Data"/> is JSON text, and <see cref="By"/> who caused it; "" if nobody is known.</summary>
 public readonly record struct NewEvent(string Type, string Data, string By = "")
 {
+    /// <summary>The trace and the context of the request that caused it, as text to be stored unchanged; null if it had neither.</summary>
+    public string? Metadata { get; init; }
+
+    /// <summary>Whether <see cref="Metadata"/> has a context. Unlike a trace, that must not be lost.</summary>
+    internal bool HasContext { get; init; }
+
+    /// <summary>The characters that count towards the size of a batch.</summary>
+    internal int Length => Data.Length + (Metadata?.Length ?? 0);
+
     /// <summary>The id of the event. Null: the database chooses a random one.</summary>
     internal Guid? Id { get; init; }
 

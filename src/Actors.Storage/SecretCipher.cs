@@ -31,18 +31,29 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     internal RecordWrite Encrypt(RecordWrite write) => _keys.Length == 0 || !StoredKind.Of(write.Key.Kind).IsEncrypted ? write : write with
     {
         State = EncryptIfSecret(write.Key, write.State),
-        Events = [.. write.Events.Select(one => one with { Data = EncryptIfSecret(write.Key, one.Data) })],
+        Events = [.. write.Events.Select(one => EncryptIfSecret(write.Key, one))],
         Receipts = [.. write.Receipts.Select(one => one with { BodyHash = ReceiptMarks.ToId(one.Reply), Reply = Encrypt(write.Key, $"{one.BodyHash:N}{one.Reply}") })],
     };
 
     internal StoredRecord Decrypt(StoredRecord stored) => Decrypt(stored.Key, stored.State) is { } state ? stored with { State = state } : stored;
 
-    internal StoredEvent Decrypt(StoredEvent stored) => Decrypt(stored.Key, stored.Data) is { } data ? stored with { Data = data } : stored;
+    internal StoredEvent Decrypt(StoredEvent stored)
+    {
+        if (Decrypt(stored.Key, stored.Data) is { } data) stored = stored with { Data = data };
+        return Decrypt(stored.Key, stored.Metadata ?? "") is { } metadata ? stored with { Metadata = metadata } : stored;
+    }
 
     internal StoredReceipt Decrypt(RecordKey record, StoredReceipt stored)
         => Decrypt(record, stored.Reply) is { } text ? stored with { BodyHash = Guid.ParseExact(text.AsSpan(0, HashLength), "N"), Reply = text[HashLength..] } : stored;
 
     private string EncryptIfSecret(RecordKey record, string text) => text.Contains(Mark, StringComparison.Ordinal) ? Encrypt(record, text) : text;
+
+    private NewEvent EncryptIfSecret(RecordKey record, NewEvent plain)
+    {
+        if (!plain.Data.Contains(Mark, StringComparison.Ordinal)) return plain;
+        var metadata = plain.Metadata is null ? null : Encrypt(record, plain.Metadata);
+        return plain with { Data = Encrypt(record, plain.Data), Metadata = metadata };
+    }
 
     private string Encrypt(RecordKey record, string text)
     {

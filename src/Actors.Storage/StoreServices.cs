@@ -23,6 +23,8 @@ internal class StoreRecords(IRecordStore store, RecordStore wrapped) : StoreServ
         ? new WrapperWatch(store, wrapped)
         : null;
 
+    private readonly ContextGuard _contexts = new(store.GetType(), wrapped.Logger);
+
     internal TimeSpan BusyRetryMax => Store.BusyRetryMax;
 
     internal int WaitingCommandsMax => Store.WaitingCommandsMax;
@@ -33,7 +35,11 @@ internal class StoreRecords(IRecordStore store, RecordStore wrapped) : StoreServ
     /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
     internal TimeSpan HoldLeft(long epoch) => StoreRecovery.Estimate(Ours.HoldLeft(epoch));
 
-    internal Task<WriteResult> CommitAsync(RecordWrite write) => _watch?.CommitAsync(write) ?? Store.CommitAsync(write);
+    internal Task<WriteResult> CommitAsync(RecordWrite write)
+    {
+        if (!Store.KeepsEventMetadata) _contexts.RefuseContext(write);
+        return _watch?.CommitAsync(write) ?? Store.CommitAsync(write);
+    }
 
     internal Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken) => Store.ReadAsync(key, cancellationToken);
 

@@ -67,7 +67,14 @@ internal static class WriteRules
     private static string? ValidateEvents(RecordWrite write)
     {
         string? wrong = null;
-        foreach (var @event in write.Events) wrong ??= ValidateFacet(@event.Type, "event type") ?? ValidateText(@event.Data, "event") ?? ValidateText(@event.By, "cause of an event");
+        foreach (var @event in write.Events)
+        {
+            wrong ??= ValidateFacet(@event.Type, "event type")
+                ?? ValidateText(@event.Data, "event")
+                ?? ValidateText(@event.By, "cause of an event")
+                ?? ValidateText(@event.Metadata ?? "", "metadata of an event");
+        }
+
         return wrong;
     }
 
@@ -82,7 +89,7 @@ internal static class WriteRules
     internal static int Size(RecordWrite write)
     {
         var size = write.State.Length + 200;
-        foreach (var @event in write.Events) size += @event.Data.Length;
+        foreach (var @event in write.Events) size += @event.Length;
         foreach (var receipt in write.Receipts) size += receipt.Reply.Length;
         return size;
     }

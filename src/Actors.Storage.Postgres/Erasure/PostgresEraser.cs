@@ -54,17 +54,23 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
         }
     }
 
-    public Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancellationToken) => source.WriteAsync(
-        cancellationToken,
-        Sql.Command(
-            """
-            update actors.event e set type = i.type, data = i.data, by = '' from unnest($1, $2, $3, $4) as i (txid, position, type, data)
+    public async Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancellationToken)
+    {
+        // Asked after the events were found, because another silo can add the column at any time.
+        var exists = await source.ReadAsync(Sql.Command(MetadataColumn.Exists), row => row.GetBoolean(0), cancellationToken)
+            .ConfigureAwait(false);
+        var replace = Sql.Command(
+            $"""
+            update actors.event e set type = i.type, data = i.data, by = ''{(exists[0] ? ", metadata = null" : "")}
+            from unnest($1, $2, $3, $4) as i (txid, position, type, data)
             where e.txid = any (array[i.txid::text::xid8]) and e.position = i.position
             """,
             Sql.Longs([.. events.Select(found => found.Position.Transaction)]),
             Sql.Longs([.. events.Select(found => found.Position.Row)]),
             Sql.Texts([.. events.Select(found => found.Type)]),
-            Sql.Texts([.. events.Select(found => found.Data)])));
+            Sql.Texts([.. events.Select(found => found.Data)]));
+        await source.WriteAsync(cancellationToken, replace).ConfigureAwait(false);
+    }
 
     public async IAsyncEnumerable<IReadOnlyList<FoundReceipt>> FindReceiptsAsync(
         IReadOnlyCollection<string> marks, [EnumeratorCancellation] CancellationToken cancellationToken)

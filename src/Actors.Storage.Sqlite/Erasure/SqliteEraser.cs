@@ -36,7 +36,7 @@ internal sealed class SqliteEraser(SqliteThread lister, SqliteThread writer) : I
 
     public Task ReplaceEventsAsync(IReadOnlyList<FoundEvent> events, CancellationToken cancellationToken)
     {
-        const string sql = "update event set type = $1, data = $2, by = '' where position = $3";
+        const string sql = "update event set type = $1, data = $2, by = '', metadata = null where position = $3";
         return writer.RunAsync(session => session.Transaction(() => events.Sum(found => Replace(session, found))), cancellationToken);
 
         static int Replace(SqliteSession session, FoundEvent found) => session.Execute(sql, found.Type, found.Data, found.Position.Row);

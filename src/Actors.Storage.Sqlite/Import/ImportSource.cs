@@ -80,12 +80,14 @@ internal sealed class ImportSource : IDisposable
                 $"The file '{Path}' is damaged: {fault.ReplaceLineEndings(" ")}. Restore a backup, and import that.");
         }
 
-        // A retired file was upgraded before.
+        // A retired file was upgraded before, but perhaps by an earlier release.
         if (Retirement is null) SqliteSchema.Migrate(_session, Path, SlotRange.All);
         if (Schema > SqliteSchema.Latest)
         {
             throw new ActorsSetupException(SchemaVersion.ExplainUnknown($"The file '{Path}'", $"{Schema}", SqliteSchema.Latest));
         }
+
+        SqliteSchema.AddEventMetadata(_session);
     }
 
     /// <summary>Returns the entries of <c>meta</c> that describe the data, and not the file or its backups.</summary>

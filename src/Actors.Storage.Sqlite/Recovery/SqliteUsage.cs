@@ -18,7 +18,8 @@ internal static class SqliteUsage
     // The numbers stand for the columns of fixed size, and for the entries in the indexes. These repeat the key of a record.
     private const string RecordBytes = "octet_length(state) + 2 * octet_length(tags) + 3 * (octet_length(kind) + octet_length(key)) + 60";
     private const string ReceiptBytes = "octet_length(reply) + 95";
-    private const string EventBytes = "octet_length(data) + octet_length(kind) + octet_length(key) + octet_length(type) + 45";
+    private const string EventBytes =
+        "octet_length(data) + coalesce(octet_length(metadata), 0) + octet_length(kind) + octet_length(key) + octet_length(type) + 45";
 
     internal static DatabaseUsage Measure(SqliteSession session, string path, string? lastWriteFault)
     {

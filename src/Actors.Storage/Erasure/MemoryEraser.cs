@@ -24,7 +24,7 @@ internal sealed class MemoryEraser(MemoryTables tables, Lock gate) : IDatabaseEr
             for (var i = 0; i < tables.Events.Count; i++)
             {
                 if (!byPosition.TryGetValue(tables.Events[i].Position, out var next)) continue;
-                tables.Events[i] = tables.Events[i] with { Type = next.Type, Data = next.Data, By = "" };
+                tables.Events[i] = tables.Events[i] with { Type = next.Type, Data = next.Data, By = "", Metadata = null };
             }
         }
 

@@ -32,7 +32,7 @@ internal sealed record ImportTable(string Name, string Content, IReadOnlyList<Im
         [
             new("kind", ImportType.Text), new("key", ImportType.Text), new("txid", ImportType.Transaction),
             new("position", ImportType.Number), new("id", ImportType.Id), new("version", ImportType.Number), new("type", ImportType.Text),
-            new("data", ImportType.Text), new("at", ImportType.Instant), new("by", ImportType.Text),
+            new("data", ImportType.Text), new("at", ImportType.Instant), new("by", ImportType.Text), new("metadata", ImportType.Text),
         ]);
 
     internal static IReadOnlyList<ImportTable> All { get; } = [Records, Floors, Receipts, Events];

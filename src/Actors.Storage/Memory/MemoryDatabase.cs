@@ -25,6 +25,9 @@ public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
 
     public int Lanes => 1;
 
+    /// <inheritdoc/>
+    public bool KeepsEventMetadata => true;
+
     public string Id => WrapperProbe.ReportId(this, _id);
 
     IStartIndex IStoreDriver.Starts => new MemoryStartIndex(_tables, _gate);

@@ -136,6 +136,7 @@ internal sealed class MemoryTables
                 Type = item.Type,
                 Data = item.Data,
                 By = item.By,
+                Metadata = item.Metadata,
                 At = now,
             });
         }

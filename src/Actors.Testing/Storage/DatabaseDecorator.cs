@@ -16,6 +16,9 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
 
     public int Lanes => Inner.Lanes;
 
+    /// <inheritdoc/>
+    public bool KeepsEventMetadata => Inner.KeepsEventMetadata;
+
     public string Id => _driver.Id;
 
     IStartIndex? IStoreDriver.Starts => _driver.Starts;

@@ -40,7 +40,7 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
             Tags = ["a,b", "\"q\"", "NULL", "ü"],
             Start = 1234,
             Due = DueChange.In(TimeSpan.FromHours(1)),
-            Events = [new("first", "{}", "ada"), new("second", "[1]")],
+            Events = [new("first", "{}", "ada") { Metadata = """{"context":{"tenant":"é"}}""" }, new("second", "[1]")],
             Receipts = [new("request", Guid.NewGuid(), "reply", TimeSpan.FromHours(1))],
         });
     }

@@ -16,6 +16,34 @@ public abstract partial class RecordDatabaseSpec
     }
 
     [Fact]
+    public async Task An_event_keeps_its_metadata_until_it_is_erased()
+    {
+        const string Metadata = """{"context":{"tenant":"é😀"}}""";
+        var marked = new NewEvent("made", "1") { Metadata = Metadata, HasContext = true };
+        await CommitAsync(Insert(Key("a")) with { Events = [marked] });
+        await CommitAsync(Insert(Key("b")) with { Events = [new NewEvent("made", "2"), marked] });
+        Assert.Equal([Metadata, null, Metadata], (await AllEventsAsync()).Select(item => item.Metadata));
+
+        var eraser = ((IStoreDriver)Database).Eraser;
+        var finding = eraser.FindEventsAsync([$"{Key("a")}"], "other", Cancel);
+        await foreach (var found in finding) await eraser.ReplaceEventsAsync(found, Cancel);
+
+        var page = await Database.ReadFeedAsync(default, Everything, 10, Cancel);
+        Assert.Equal([null, null, Metadata], page.Events.Select(item => item.Metadata));
+    }
+
+    [Fact]
+    public async Task Metadata_counts_towards_the_size_of_a_page()
+    {
+        var large = new NewEvent("made", "1") { Metadata = new string('m', FeedPage.DataLengthMax / 2) };
+        await CommitAsync(Insert(Key("a")) with { Events = [large, large, large] });
+
+        var page = await Database.ReadFeedAsync(default, Everything, 10, Cancel);
+
+        Assert.Equal((2, true), (page.Events.Count, page.More));
+    }
+
+    [Fact]
     public async Task The_feed_tells_what_was_written_in_the_order_of_commits()
     {
         var key = Key("a");

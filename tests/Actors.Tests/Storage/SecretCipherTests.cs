@@ -21,12 +21,16 @@ public sealed class SecretCipherTests
         await using var before = Open(old);
         await using var after = Open(next, old);
         await before.MigrateAsync(Cancel);
-        await before.CommitAsync(write with { Events = [new NewEvent("paid", Json)], Receipts = [new NewReceipt("r", hash, Json, TimeSpan.FromDays(1))] });
+        var paid = new NewEvent("paid", Json) { Metadata = """{"context":{"user":"ada"}}""" };
+        await before.CommitAsync(write with { Events = [paid], Receipts = [new NewReceipt("r", hash, Json, TimeSpan.FromDays(1))] });
         await keyless.CommitAsync(write with { Key = RecordKey.Create(key.Kind, "plain") });
 
         Assert.Equal(Json, (await after.ReadAsync(key, Cancel)).Record!.State);
         Assert.Equal([Json, Json], (await after.ListAsync(new RecordQuery { Kind = key.Kind }, Cancel)).Select(record => record.State));
-        Assert.Equal(Json, (await after.ReadFeedAsync(FeedCursor.Start, new FeedFilter(), 1, Cancel)).Events[0].Event.Data);
+        var read = (await after.ReadFeedAsync(FeedCursor.Start, new FeedFilter(), 1, Cancel)).Events[0].Event;
+        Assert.Equal((Json, paid.Metadata), (read.Data, read.Metadata));
+        var stored = (await database.ReadFeedAsync(default, new FeedFilter(), 1, Cancel)).Events[0];
+        Assert.StartsWith(SecretCipher.Prefix, stored.Metadata, StringComparison.Ordinal);
         Assert.Equal(new StoredReceipt("r", hash, Json), (await after.ReadReceiptAsync(key, "r", Cancel)).Receipt);
         Assert.NotEqual(hash, (await database.ReadReceiptAsync(key, "r", Cancel)).Receipt!.BodyHash);
         await Assert.ThrowsAsync<CryptographicException>(() => keyless.ReadAsync(key, Cancel));
