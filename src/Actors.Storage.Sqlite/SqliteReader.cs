@@ -62,7 +62,10 @@ internal static class SqliteReader
         var next = FeedPosition.Later(after, floor);
         var (examined, length) = (0, 0);
         using var row = session.Query(
-            "select position, kind, key, version, type, data, at, id, by, metadata from event where position > $1 order by position limit $2",
+            """
+            select position, kind, key, version, type, data, at, id, by, metadata from event
+            where position > $1 order by position limit $2
+            """,
             after.Row, limit);
         while (length < FeedPage.DataLengthMax && row.Read())
         {

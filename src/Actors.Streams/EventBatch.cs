@@ -62,8 +62,9 @@ internal sealed class EventBatch : IBatchContainer
 
     public bool ImportRequestContext()
     {
-        if (Context is null) return false;
+        if (Context is null && Event.Context.Count == 0) return false;
         RequestContextExtensions.Import(Context);
+        Event.Context.Enter();
         return true;
     }
 

@@ -54,6 +54,20 @@ public sealed record FeedEvent
     [Id(10)]
     public string? TraceParent { get; init; }
 
+    /// <summary>The context of the request that caused it. Empty if that had none, or if no request caused it.</summary>
+    public ActorsContext Context
+    {
+        get => OwnContext ?? ActorsContext.Empty;
+        init => OwnContext = value is { Count: > 0 } ? value : null;
+    }
+
+    /// <summary>Null if it is empty, as in the events that a silo of an earlier release sends.</summary>
+    [Id(11)]
+    internal ActorsContext? OwnContext { get; init; }
+
+    /// <summary>The characters that count towards the memory of a lane.</summary>
+    internal int Length => Data.Length + (OwnContext?.Sum(entry => entry.Key.Length + entry.Value.Length) ?? 0);
+
     /// <summary>The earlier and later names of the event's record; null if it was never renamed.</summary>
     [Id(9)]
     internal ImmutableList<string>? OtherTypes { get; init; }

@@ -30,6 +30,9 @@ public sealed class EventContext
     /// <summary>The event. Its id is the same each time that it arrives.</summary>
     public FeedEvent Event { get; }
 
+    /// <summary>The context of the request that caused the event. It is also <see cref="ActorsContext.Current"/>.</summary>
+    public ActorsContext Context => Event.Context;
+
     /// <summary>
     /// The event's data: the record that the entity emitted if it was registered with <see cref="SubscriberOptions.On{TEntity, TEvent}"/>, otherwise a
     /// <see cref="JsonElement"/>.

@@ -10,7 +10,7 @@ public interface IBatchSubscriber : ISubscriber
     /// Handles some events. Those of the same key are in order, also over several batches. If it throws, each of the events arrives again in a batch of
     /// its own, so that only those fail that are the cause. Use one transaction for the whole batch, or recognize repeats by the events' ids.
     /// </summary>
-    /// <param name="events">The events, from 1 to <see cref="SubscriberOptions.BatchSize"/>.</param>
+    /// <param name="events">The events, from 1 to <see cref="SubscriberOptions.BatchSize"/>. All have the same context.</param>
     /// <param name="cancellationToken">
     /// Cancelled after <see cref="SubscriberOptions.Timeout"/>, and when another process may handle the events.
     /// </param>

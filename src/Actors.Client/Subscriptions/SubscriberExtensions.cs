@@ -31,7 +31,8 @@ public static class SubscriberExtensions
         options.Check(name);
         var settings = options.ToSettings(name, inBatches: typeof(TSubscriber).IsAssignableTo(typeof(IBatchSubscriber)));
         services.AddSingleton(new SubscriberName(name));
-        return services.AddSingleton<IHostedService>(provider => new SubscriberService(settings, options, HandleAsync, provider));
+        return services.AddSingleton<IHostedService>(
+            provider => new SubscriberService(settings, options, typeof(TSubscriber), HandleAsync, provider));
 
         static Task HandleAsync(IServiceProvider scope, IReadOnlyList<EventContext> events, CancellationToken cancellationToken)
         {

@@ -27,6 +27,9 @@ internal sealed record SubscriberSettings(
     /// <summary>How long a lane that stops waits before it cancels its deliveries.</summary>
     internal TimeSpan Grace { get; init; } = System.Threading.Timeout.InfiniteTimeSpan;
 
+    /// <summary>Whether all events of a batch have the same context. A webhook gets none, so only subscribers need that.</summary>
+    internal bool SeparatesContexts { get; init; }
+
     internal SubscriptionConfiguration Configuration { get; init; }
         = new() { Events = Subscription.Events, Filters = Subscription.Filters };
 }

@@ -102,7 +102,8 @@ public sealed class SubscriberOptions
         {
             Filters = _events.Count == 0 ? [Selection] : [.. _events.Select(chosen => FilterOf(chosen.Kind, chosen.Type))],
         };
-        return new(name, subscription, Attempts, Timeout, inBatches ? new BatchLimits(BatchSize, BatchWait) : null);
+        var batch = inBatches ? new BatchLimits(BatchSize, BatchWait) : null;
+        return new(name, subscription, Attempts, Timeout, batch) { SeparatesContexts = true };
     }
 
     /// <summary>Returns an event under a name that the subscriber has chosen, if it has several.</summary>

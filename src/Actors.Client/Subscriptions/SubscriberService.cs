@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Text.Json;
 using Actors.Calls;
 using Actors.Contracts;
@@ -17,6 +18,7 @@ internal sealed class SubscriberService : BackgroundService
     private readonly string _name;
     private readonly bool _takesBatches;
     private readonly SubscriberOptions _options;
+    private readonly Type _subscriber;
     private readonly Func<IServiceProvider, IReadOnlyList<EventContext>, CancellationToken, Task> _handle;
     private readonly GrainCalls _calls;
     private readonly IServiceScopeFactory _scopes;
@@ -27,15 +29,17 @@ internal sealed class SubscriberService : BackgroundService
 
     /// <param name="settings">The settings that the options resulted in.</param>
     /// <param name="options">Finds the type of an event's data.</param>
+    /// <param name="subscriber">The class of the subscriber, for filters.</param>
     /// <param name="handle">Handles events with the services of a scope.</param>
     /// <param name="services">The services of the process.</param>
     internal SubscriberService(
         SubscriberSettings settings,
         SubscriberOptions options,
+        Type subscriber,
         Func<IServiceProvider, IReadOnlyList<EventContext>, CancellationToken, Task> handle,
         IServiceProvider services)
     {
-        (_name, _options, _handle) = (settings.Name, options, handle);
+        (_name, _options, _subscriber, _handle) = (settings.Name, options, subscriber, handle);
         _takesBatches = settings.Batch is not null;
         _calls = services.GetRequiredService<GrainCalls>();
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
@@ -88,13 +92,21 @@ internal sealed class SubscriberService : BackgroundService
         }
 
         if (contexts.Count == 0) return;
+        var call = new ActorsCall { Context = contexts[0].Context, Target = _subscriber, CancellationToken = cancellationToken };
+        if (!contexts.TrueForAll(one => one.Context.Equals(call.Context))) throw new UnreachableException("A batch has two contexts.");
+
         using var span = DeliveryTrace.Start(_name, events, _takesBatches);
+        using var logged = _logger.BeginScope(DeliveryTrace.LogScopeOf(_name, events));
+
+        // The services of the scope are disposed in it too.
+        call.Context.Enter();
         try
         {
             var scope = _scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                await _handle(scope.ServiceProvider, contexts, cancellationToken).ConfigureAwait(false);
+                var services = scope.ServiceProvider;
+                await FilteredCalls.RunAsync(services, call, () => _handle(services, contexts, cancellationToken)).ConfigureAwait(false);
             }
         }
         catch (Exception exception)

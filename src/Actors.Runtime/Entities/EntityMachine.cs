@@ -33,6 +33,8 @@ internal static class EntityMachine
     internal static Decision<EntityState, CommandReply> Handle(
         RecordImage<EntityState> image, EntityState? live, EntityRequest request, Moment now)
     {
+        // A command can be applied again in the flow of another one.
+        using var context = (request.Metadata?.Context ?? ActorsContext.Empty).EnterScope();
         if (request.Command.Validate(live?.State) is { } unreadable) return Refuse(unreadable);
         var (result, state, body) = request.Command.Handle(request.Id, live?.State, now.Utc, live?.Timers);
         var fences = EntityFences.Add(image.State?.Fences, request.Fence);
@@ -51,7 +53,7 @@ internal static class EntityMachine
         if (unsendable is not null) return Refuse(unsendable);
         if (result.Change == HandlerChange.Remove) return Remove(image.State, fences, sends, reply, events, now.Utc);
         if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
-        var timers = TimerList.Apply(live?.Timers, result.Timers, now, request.Timer, request.Trace);
+        var timers = TimerList.Apply(live?.Timers, result.Timers, now, request.Timer, request.Metadata);
         if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
         var changed = Next(live, result, request.Lifetime, now) with
         {
@@ -245,8 +247,8 @@ internal sealed record EntityRequest
     /// <summary>The sends that have led to the command.</summary>
     public CausalChain Chain { get; init; }
 
-    /// <summary>The trace that the handler's sends and timers keep, or null.</summary>
-    public string? Trace { get; init; }
+    /// <summary>The trace and the context that the handler's sends and timers keep, or null.</summary>
+    public Metadata? Metadata { get; init; }
 
     /// <summary>What the handler can send to.</summary>
     public ISendTargets? Targets { get; init; }

@@ -18,19 +18,22 @@ internal sealed record EntityState
     {
         Facets = EntityMachine.Facets,
         ReservedBytes = entity => entity.TimersAndSends.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes,
-        LatestFormat = 4,
+        LatestFormat = 5,
         NeedsEnvelope = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
         Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
         FindBreach = EntityInvariants.FindBreach,
     };
 
     /// <summary>
-    /// Keeps release 0.3.0 from dropping the sends, and 0.4.0 from taking a signal for a start. It must be the first member of the row.
+    /// Keeps release 0.3.0 from dropping the sends, 0.4.0 from taking a signal for a start, and 0.5.0 from dropping a context. It must be
+    /// the first member of the row.
     /// </summary>
     [JsonPropertyOrder(-1)]
     public int? Format => Sends switch
     {
+        _ when Timers?.Exists(HasContext) is true => 5,
         null => null,
+        _ when Sends.Exists(HasContext) => 5,
         _ when Sends.Exists(send => send.IsSignal) => 4,
         _ => 3,
     };
@@ -104,6 +107,8 @@ internal sealed record EntityState
     internal (EntityState State, DueChange Due) DueOn(DateTimeOffset? at, DateTimeOffset now) => (
         this with { DueAt = at },
         at is { } due ? DueChange.In(due - now) : DueChange.Never);
+
+    private static bool HasContext(StoredTimer timer) => timer.Context.Count > 0;
 
     private bool HasTimerBeforeExpiry() => Timers?.Exists(timer => !(ExpiresAt < timer.DueAt)) is true;
 }

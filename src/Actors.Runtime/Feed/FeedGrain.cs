@@ -127,6 +127,7 @@ internal sealed class FeedGrain(
     private static FeedEvent Event((StoredEvent Event, FeedCursor Cursor) read)
     {
         var (data, trace) = StoredTrace.Split(read.Event.Data);
+        var metadata = Metadata.Parse(read.Event.Metadata);
         return new()
         {
             Cursor = read.Cursor.ToString(),
@@ -138,7 +139,8 @@ internal sealed class FeedGrain(
             At = read.Event.At,
             By = read.Event.By.Length > 0 ? read.Event.By : null,
             Data = data,
-            TraceParent = trace,
+            TraceParent = metadata?.Trace ?? trace,
+            OwnContext = metadata?.Context,
         };
     }
 }

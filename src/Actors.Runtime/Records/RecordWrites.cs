@@ -150,7 +150,8 @@ internal static class RecordWrites
         List<CausedEvent>? events = null;
         for (var i = 0; i < commands.Count; i++)
         {
-            if (!commands[i].Events.IsEmpty) (events ??= []).AddRange(WithCauses(commands[i].Events, commands[i].By, commands[i].Metadata));
+            var command = commands[i];
+            if (!command.Events.IsEmpty) (events ??= []).AddRange(WithCauses(command.Events, command.By, command.Metadata));
         }
 
         // Most commits have none.
@@ -184,15 +185,23 @@ internal static class RecordWrites
         {
             var chain = (@event.Chain ?? by.Chain.OfEvents()).Widen(siblings?.GetValueOrDefault(@event.Type, 1) ?? 1);
             if (@event.IsDue) yield return new(@event, By: null, CausalChain.None);
-            else yield return new(@event with { Metadata = @event.Metadata ?? metadata }, by.Name, chain);
+            else yield return new(@event with { Metadata = Complete(@event.Metadata, metadata) }, by.Name, chain);
         }
     }
+
+    /// <summary>Each part by itself, so that an event's context does not depend on whether it is traced.</summary>
+    private static Metadata? Complete(Metadata? own, Metadata? ofCommand)
+        => own is null ? ofCommand : Metadata.Of(own.Trace ?? ofCommand?.Trace, own.Context ?? ofCommand?.Context);
 
     private static NewEvent Serialize(CausedEvent caused)
     {
         var (@event, by, chain) = caused;
-        var data = StoredTrace.Append(StateJson.WriteWhole(@event.Data, @event.Data.GetType()), @event.Metadata?.Trace);
-        return new(@event.Type, data, by ?? "") { Id = @event.Id ?? chain.CreateId() };
+        return new(@event.Type, StateJson.WriteWhole(@event.Data, @event.Data.GetType()), by ?? "")
+        {
+            Id = @event.Id ?? chain.CreateId(),
+            Metadata = @event.Metadata?.ToJson(),
+            HasContext = @event.Metadata?.Context is not null,
+        };
     }
 
     private readonly record struct CausedEvent(RecordEvent Event, string? By, CausalChain Chain);

@@ -1,10 +1,8 @@
-using System.Diagnostics;
-
 namespace Actors.Records;
 
 /// <summary>
-/// Stores an event's trace as white space after its JSON: a space or a tab for each bit of the trace id and the span id. Every release
-/// and every store keeps it, and no reader of JSON sees it. Actors.Client/Telemetry/README.md says why it is no column.
+/// Reads the trace of an event that 0.5.0 has stored: white space after its JSON, with a space or a tab for each bit of the trace id and
+/// the span id.
 /// </summary>
 internal static class StoredTrace
 {
@@ -13,19 +11,6 @@ internal static class StoredTrace
     private const int Length = IdBytes * 8;
     private const char Zero = ' ';
     private const char One = '\t';
-
-    /// <summary>Returns the text to store.</summary>
-    internal static string Append(string json, string? trace)
-    {
-        if (!ActivityContext.TryParse(trace, traceState: null, out var context)) return json;
-
-        Span<byte> ids = stackalloc byte[IdBytes];
-        context.TraceId.CopyTo(ids[..TraceIdBytes]);
-        context.SpanId.CopyTo(ids[TraceIdBytes..]);
-        Span<char> bits = stackalloc char[Length];
-        for (var bit = 0; bit < Length; bit++) bits[bit] = (ids[bit / 8] & MaskOf(bit)) == 0 ? Zero : One;
-        return string.Concat(json, bits);
-    }
 
     /// <summary>Returns the JSON as it was given, and the trace or null.</summary>
     internal static (string Json, string? Trace) Split(string stored)

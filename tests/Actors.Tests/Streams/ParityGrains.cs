@@ -40,7 +40,8 @@ public sealed class ParityReader(Inbox inbox) : Grain, IGrainWithStringKey, IStr
     private Task<StreamSubscriptionHandle<T>> ReadAsync<T>(IStreamSubscriptionHandleFactory handles)
         => handles.Create<T>().ResumeAsync((item, _) =>
         {
-            inbox.Add(this.GetPrimaryKeyString(), item, RequestContext.Get("tenant"));
+            var tenant = RequestContext.Get("tenant") ?? ActorsContext.Current.GetValueOrDefault("tenant");
+            inbox.Add(this.GetPrimaryKeyString(), item, tenant);
             return Task.CompletedTask;
         });
 }

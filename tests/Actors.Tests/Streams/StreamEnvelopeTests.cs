@@ -28,6 +28,18 @@ public sealed class StreamEnvelopeTests
     }
 
     [Fact]
+    public async Task A_grain_runs_in_the_context_of_its_event()
+    {
+        await using var host = await StartAsync();
+
+        using (ActorsContext.Set("tenant", "acme")) await host.PublishAsync("a", new PlainVisit("/a"));
+        await host.PublishAsync("b", new PlainVisit("/b"));
+
+        Assert.Equal("acme", (await host.FirstAsync("a")).Tenant);
+        Assert.Null((await host.FirstAsync("b")).Tenant);
+    }
+
+    [Fact]
     public async Task An_event_whose_envelope_is_gone_arrives_with_a_warning()
     {
         await using var host = await StartAsync();

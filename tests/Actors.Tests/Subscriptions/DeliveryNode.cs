@@ -6,6 +6,7 @@ using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Outbound;
 using Actors.Tests.Support;
+using Actors.Tests.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
@@ -18,7 +19,7 @@ public sealed class DeliveryNode : IAsyncLifetime
     internal GrainCallLog Calls { get; } = new();
 
     public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
-        actors => actors.AddEntity<Note>().AddEntity<Copy>().AddSaga<ArchiveNote>(),
+        actors => actors.AddEntity<Note>().AddEntity<Copy>().AddEntity<Tickets.Ticket>().AddSaga<ArchiveNote>(),
         silo =>
         {
             silo.Services.AddSingleton<IIncomingGrainCallFilter>(Calls);
@@ -66,7 +67,7 @@ public sealed class DeliveryNode : IAsyncLifetime
         options.KeyPrefix = name;
         options.Check(name);
         var settings = options.ToSettings(name, inBatches: false);
-        return new SubscriberService(settings, options, (_, events, _) => handle(events[0]), Host.Services);
+        return new SubscriberService(settings, options, typeof(DeliveryNode), (_, events, _) => handle(events[0]), Host.Services);
     }
 
     internal Task<SubscriptionDescription> ActAsync(string name, SubscriptionVerb verb, string? requestId = null)

@@ -124,6 +124,27 @@ public sealed class LaneMachineTests
         Assert.Empty(world.Reads);
     }
 
+    [Theory]
+    [InlineData(true, "1 3|2 4|5 6")]
+    [InlineData(false, "1 2 3 4 5 6")]
+    public void A_batch_of_a_subscriber_has_one_context_and_keeps_the_order_of_each_key(bool separatesContexts, string expected)
+    {
+        var world = new LaneWorld(new LaneLimits(), new BatchLimits(10, TimeSpan.Zero), separatesContexts);
+        foreach (var (key, tenant) in new[] { ("x", "a"), ("x", "b"), ("y", "a"), ("y", "b"), ("x", "a"), ("y", "a") })
+        {
+            world.Commit(key, context: ActorsContext.Empty.With("tenant", tenant));
+        }
+
+        List<string> batches = [];
+        world.Run(seconds: 2, delivery =>
+        {
+            batches.Add(string.Join(' ', delivery.Events.Select(one => one.Version)));
+            return new DeliveryOutcome.Handled();
+        });
+
+        Assert.Equal(expected, string.Join('|', batches));
+    }
+
     [Fact]
     public void A_large_event_that_has_failed_is_read_again_for_its_retry()
     {

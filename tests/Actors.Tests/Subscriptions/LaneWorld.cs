@@ -11,12 +11,13 @@ namespace Actors.Tests.Subscriptions;
 internal sealed class LaneWorld
 {
     private readonly LaneLimits _limits;
+    private readonly bool _separatesContexts;
     private RecordImage<SubscriptionState> _image = new(null, 0);
     private long _term;
 
-    internal LaneWorld(LaneLimits limits, BatchLimits? batch = null)
+    internal LaneWorld(LaneLimits limits, BatchLimits? batch = null, bool separatesContexts = false)
     {
-        _limits = limits;
+        (_limits, _separatesContexts) = (limits, separatesContexts);
         Edit(["a"], batch);
         ReplaceOwner();
     }
@@ -44,7 +45,7 @@ internal sealed class LaneWorld
 
     internal static int Number(string cursor) => int.Parse(cursor, CultureInfo.InvariantCulture);
 
-    internal FeedEvent Commit(string key, string type = "a")
+    internal FeedEvent Commit(string key, string type = "a", ActorsContext? context = null)
     {
         var number = Feed.Count + 1;
         Feed.Add(new FeedEvent
@@ -57,6 +58,7 @@ internal sealed class LaneWorld
             Type = type,
             At = Moment.Utc,
             Data = "{}",
+            OwnContext = context,
         });
         return Feed[^1];
     }
@@ -79,7 +81,10 @@ internal sealed class LaneWorld
     {
         OwnersConfiguration = State.Configuration;
         var opened = new OpenSubscription(State.Events, null);
-        var settings = new SubscriberSettings("model", opened, State.To!.Attempts, State.To.Timeout, State.To.Batch);
+        var settings = new SubscriberSettings("model", opened, State.To!.Attempts, State.To.Timeout, State.To.Batch)
+        {
+            SeparatesContexts = _separatesContexts,
+        };
         Owner = new LaneMachine(settings with { Configuration = OwnersConfiguration }, lane: 0, ++_term, _limits);
         Reads.Clear();
         InFlight.Clear();

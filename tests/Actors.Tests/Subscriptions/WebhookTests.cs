@@ -115,6 +115,26 @@ public sealed class WebhookTests(DeliveryNode node) : IClassFixture<DeliveryNode
     }
 
     [Fact]
+    public async Task The_context_of_an_event_reaches_a_command_and_a_consumer_but_no_webhook()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        await node.SubscribeAsync("context-hook", Webhook(receiver));
+        var command = new { type = "tenant-ticket", name = "mark", body = new { tenant = "acme" } };
+        await node.SubscribeAsync("context-command", new { command });
+        await node.SubscribeAsync("context-pull", new { pull = new { } });
+
+        using (ActorsContext.Set("tenant", "acme")) await node.WriteAsync("context-hook", "context-command", "context-pull");
+
+        await ReceivedAsync(receiver, ["context-hook"]);
+        var request = receiver.Requests.Single();
+        Assert.DoesNotContain("acme", request.Body + string.Concat(request.Headers.Values), StringComparison.Ordinal);
+        var pulled = await Eventually.ReadAsync(
+            () => node.Host.Client.Subscriptions.PullAsync("context-pull", cancellationToken: Cancel), events => !events.IsEmpty);
+        Assert.Equal("acme", pulled[0].Context["tenant"]);
+        Assert.Equal("acme", (await Tickets.EventsAsync(node.Host, "context-command", count: 1)).Single().Context["tenant"]);
+    }
+
+    [Fact]
     public async Task A_request_to_wait_for_no_time_gets_the_usual_delay()
     {
         await using var receiver = await Receiver.StartAsync();

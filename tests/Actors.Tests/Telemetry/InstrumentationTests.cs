@@ -99,7 +99,8 @@ public sealed class InstrumentationTests
         void Pass()
         {
             Traces.Leave();
-            StoredTrace.Split(StoredTrace.Append(json, Traces.Current));
+            StoredTrace.Split(json);
+            _ = Metadata.Current;
             Traces.Continue(Trace, "send", "entity/note", ActivityKind.Producer)?.Dispose();
             DeliveryTrace.Start("notes", events, isBatch: false)?.Dispose();
             DeliveryTrace.Start("notes", events, isBatch: true)?.Dispose();

@@ -1,39 +1,37 @@
+using Actors.Feed;
 using Actors.Records;
-using CsCheck;
+using Actors.Storage;
+using Actors.Tests.Subscriptions;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Telemetry;
 
-public sealed class StoredTraceTests
+/// <summary>0.5.0 has stored the trace of an event as white space after its data.</summary>
+public sealed class StoredTraceTests(DeliveryNode node) : IClassFixture<DeliveryNode>
 {
-    private const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    private const string Json = """{"number":1}""";
 
-    private static readonly string[] Texts = ["{}", "1", "\"a \"", "{} \t"];
-
-    [Fact]
-    public void The_data_and_the_trace_are_read_as_they_were_written()
-        => Gen.Select(Gen.Guid, Gen.ULong[1, ulong.MaxValue], Gen.Int[0, Texts.Length - 1]).Sample((trace, span, text) =>
-        {
-            var json = Texts[text];
-            var parent = $"00-1{trace.ToString("N")[1..]}-{span:x16}-01";
-            Assert.Equal((json, parent), StoredTrace.Split(StoredTrace.Append(json, parent)));
-        });
+    private static readonly string Released = $"{Json}\t{new string(' ', 190)}\t";
 
     [Fact]
-    public void The_stored_form_is_a_space_or_a_tab_for_each_bit()
+    public async Task An_event_that_was_stored_with_white_space_has_its_data_and_its_trace()
     {
-        var stored = StoredTrace.Append("{}", "00-80000000000000000000000000000000-0000000000000001-01");
+        var key = RecordKey.Create("stream/released", "a");
+        var write = new RecordWrite { Key = key, Action = WriteAction.Insert, ExpectedVersion = 0, Events = [new("noted", Released)] };
+        await node.Host.Services.GetRequiredService<IRecordStore>().CommitAsync(write);
 
-        Assert.Equal($"{{}}\t{new string(' ', 190)}\t", stored);
+        var batch = await Eventually.ReadAsync(
+            () => node.Host.Client.Events.ReadAsync(new ReadFeed { After = "", Kind = key.Kind }, Cancel), read => !read.Events.IsEmpty);
+
+        var only = Assert.Single(batch.Events);
+        Assert.Equal((Json, "00-80000000000000000000000000000000-0000000000000001-01"), (only.Data, only.TraceParent));
     }
 
     // A silo of an earlier release makes commands and starts from the stored text. Their repeats must be recognized by any other.
     [Fact]
     public void A_request_has_the_same_hash_with_the_stored_text()
-    {
-        const string Json = """{"number":1}""";
-
-        Assert.Equal(RequestIdentity.HashOf("append", Json), RequestIdentity.HashOf("append", StoredTrace.Append(Json, Trace)));
-    }
+        => Assert.Equal(RequestIdentity.HashOf("append", Json), RequestIdentity.HashOf("append", Released));
 
     [Theory]
     [InlineData(' ')]
@@ -44,9 +42,4 @@ public sealed class StoredTraceTests
 
         Assert.Equal((stored, null), StoredTrace.Split(stored));
     }
-
-    [Theory]
-    [InlineData(null)]
-    [InlineData("|not.w3c.")]
-    public void Without_a_valid_trace_the_data_is_stored_alone(string? trace) => Assert.Equal("{}", StoredTrace.Append("{}", trace));
 }

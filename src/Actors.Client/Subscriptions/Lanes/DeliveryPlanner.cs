@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Actors.Subscriptions;
 
 /// <summary>Chooses the next delivery of a lane: the oldest events of keys that are neither in flight nor waiting for a retry.</summary>
-internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, BatchLimits? batch)
+internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, BatchLimits? batch, bool separatesContexts)
 {
     private static readonly TimeSpan Postponement = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PostponementMax = TimeSpan.FromMinutes(1);
@@ -129,12 +129,21 @@ internal sealed class DeliveryPlanner(LaneWindow window, LaneLimits limits, Batc
     {
         if (batch is null || _isBatchInFlight) return null;
 
-        var events = keys.SelectMany(Rank).OrderBy(ranked => ranked.Rank).Take(batch.Max).Select(ranked => ranked.Pending).ToList();
+        var events = Oldest(keys.SelectMany(Rank), batch.Max);
         var isFull = events.Count == batch.Max || (events.Count > 0 && window.IsFullOfData);
         var hasBacklog = events.Exists(pending => pending.Node is null);
         var hasWaited = !mayGrow && events.Exists(pending => pending.BatchDue <= now);
-        return isFull || hasBacklog || hasWaited ? new LaneAction.Deliver(events, DeliveryKind.Batch) : null;
+        if (!isFull && !hasBacklog && !hasWaited) return null;
+        if (!separatesContexts) return new LaneAction.Deliver(events, DeliveryKind.Batch);
+
+        // Only now, because the lane stops reading when all contexts together fill a batch. No event overtakes another of its key.
+        var context = events[0].Event.Context;
+        var alike = keys.SelectMany(key => Rank(key).TakeWhile(ranked => ranked.Pending.Event.Context.Equals(context)));
+        return new LaneAction.Deliver(Oldest(alike, batch.Max), DeliveryKind.Batch);
     }
+
+    private static List<PendingEvent> Oldest(IEnumerable<(PendingEvent Pending, long Rank)> events, int countMax)
+        => [.. events.OrderBy(ranked => ranked.Rank).Take(countMax).Select(ranked => ranked.Pending)];
 
     private void Mark(LaneAction.Deliver delivery, bool isInFlight)
     {

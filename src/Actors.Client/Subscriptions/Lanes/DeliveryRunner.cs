@@ -55,6 +55,7 @@ internal sealed partial class DeliveryRunner(
 
         SubscriberInstruments.Failed(settings.Name, delivery.Events.Count);
         var first = delivery.Events[0];
+        using var scope = logger.BeginScope(DeliveryTrace.LogScopeOf(settings.Name, delivery.Events));
         var cause = failed.Cause ?? new DeliveryException(failed.Error);
         if (failure is null && delivery.Events.Count > 1) LogBatchFailed(cause, settings.Name, owned.Partition, delivery.Events.Count);
         else if (failure is { RetryAt: null }) LogDeadLetter(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);

@@ -36,7 +36,7 @@ internal sealed class LaneMachine
     {
         _settings = settings;
         _window = new LaneWindow(limits, settings.Batch);
-        _planner = new DeliveryPlanner(_window, limits, settings.Batch);
+        _planner = new DeliveryPlanner(_window, limits, settings.Batch, settings.SeparatesContexts);
         _reports = new LaneReports(lane, term, _window);
     }
 

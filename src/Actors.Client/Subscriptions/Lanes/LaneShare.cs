@@ -30,7 +30,7 @@ internal sealed class LaneShare : IDisposable
     internal static FeedBatch Trim(FeedBatch page, int lengthMax)
     {
         var count = 0;
-        for (var length = 0L; count < page.Events.Length && length < lengthMax; count++) length += page.Events[count].Data.Length;
+        for (var length = 0L; count < page.Events.Length && length < lengthMax; count++) length += page.Events[count].Length;
         if (count == page.Events.Length) return page;
         return page with { Events = page.Events[..count], Next = page.Events[count - 1].Cursor, HasMore = true, IsLast = false };
     }

@@ -21,8 +21,8 @@ internal sealed class PendingEvent
     /// <summary>Its place in the window; null if the position has passed it.</summary>
     internal LinkedListNode<PendingEvent>? Node { get; set; }
 
-    /// <summary>The characters of its data.</summary>
-    internal int Length => Event.Data.Length;
+    /// <summary>The characters of its data and its context.</summary>
+    internal int Length => Event.Length;
 
     internal bool IsInFlight { get; set; }
 

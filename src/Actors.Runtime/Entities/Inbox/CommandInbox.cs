@@ -2,7 +2,6 @@ using Actors.Commands;
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
-using Actors.Telemetry;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 
@@ -64,7 +63,7 @@ internal sealed partial class CommandInbox(
             if (unreadable?.Thrown is { } ofCommand) LogUpgradeFailed(ofCommand, key, call.Command);
             if (command is null) return await RefuseAsync(call, unreadable!);
 
-            var request = RequestOf(call, command);
+            var request = RequestOf(call, command, CalledBy.Current, Metadata.Current);
             var dropsRecording = false;
             CommandDecider execute = (image, now) =>
             {
@@ -128,7 +127,11 @@ internal sealed partial class CommandInbox(
     private async Task<CommandReply[]> ExecuteFollowingAsync(CommandCall first)
     {
         var started = time.GetTimestamp();
-        var following = new FollowingCommands(first, type, recordType, RequestOf, retention);
+
+        // Taken now, because the commands can be applied again in the flow of another one.
+        var (caller, metadata) = (CalledBy.Current, Metadata.Current);
+        var following = new FollowingCommands(
+            first, type, recordType, (call, command) => RequestOf(call, command, caller, metadata), retention);
         try
         {
             var replies = await cell.ExecuteAsync(following.Execute);
@@ -142,9 +145,8 @@ internal sealed partial class CommandInbox(
         }
     }
 
-    private EntityRequest RequestOf(CommandCall call, EntityCommand command)
+    private EntityRequest RequestOf(CommandCall call, EntityCommand command, CalledBy caller, Metadata? metadata)
     {
-        var caller = CalledBy.Current;
         return new EntityRequest
         {
             Id = key.Key,
@@ -156,7 +158,7 @@ internal sealed partial class CommandInbox(
             SentAt = call.SentAt,
             Sender = call.SentAt is null ? null : caller.Name,
             Chain = caller.Chain,
-            Trace = Traces.Current,
+            Metadata = metadata,
             Targets = targets,
         };
     }

@@ -85,6 +85,7 @@ internal sealed partial class EntitySends(
 
     private async Task<Refusal?> SendAsync(StoredSend send)
     {
+        send.Context.Enter();
         using var span = StartSpan(send);
         try
         {

@@ -56,7 +56,7 @@ internal static class SendList
                 Command = command,
                 Body = BodyOf(send),
                 Chain = chain,
-                Trace = request.Trace,
+                Metadata = request.Metadata,
                 DueAt = now.Utc,
                 MadeAt = now.Lag > TimeSpan.Zero ? now.Latest : null,
                 TriedSince = now.Utc,

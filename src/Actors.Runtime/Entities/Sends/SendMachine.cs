@@ -79,7 +79,7 @@ internal static class SendMachine
         // Had it arrived in time, the purge would have erased its effect. As a failure, it would hold up the sends from after the purge.
         if (refusal is { Code: ActorsErrorCode.Purged, Reason: TargetPurged })
         {
-            var cancelled = new RecordEvent("timer-cancelled", new TimerActionData(send.Name, send.Command, TargetPurged), IsDue: true);
+            var cancelled = send.EventOf("timer-cancelled", new TimerActionData(send.Name, send.Command, TargetPurged));
             return Write(state, SendList.Remove(sends, send, now.Utc), new TimerOutcome("refused", delay), [cancelled], now.Utc);
         }
 

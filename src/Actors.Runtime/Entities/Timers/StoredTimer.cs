@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Actors.Records;
+
 namespace Actors.Entities;
 
 /// <summary>A timer in the record of its entity.</summary>
@@ -18,11 +21,22 @@ internal record StoredTimer
 
     public TimerFailure? Failure { get; init; }
 
-    /// <summary>The trace of the command whose handler has made it, or null.</summary>
-    public string? Trace { get; init; }
+    /// <summary>The trace and the context of the command whose handler has made it, or null.</summary>
+    public Metadata? Metadata { get; init; }
+
+    /// <summary>Where 0.5.0 has stored the trace.</summary>
+    [JsonPropertyName("trace")]
+    public string? EarlierTrace { get; init; }
+
+    internal string? Trace => Metadata?.Trace ?? EarlierTrace;
+
+    internal ActorsContext Context => Metadata?.Context ?? ActorsContext.Empty;
 
     /// <summary>When the timer fires next.</summary>
     internal DateTimeOffset NextAt => Failure?.RetryAt ?? DueAt;
+
+    /// <summary>Returns an event about what became of it. That has its context, whoever has found it due.</summary>
+    internal RecordEvent EventOf(string type, object data) => new(type, data, IsDue: true) { Metadata = Metadata.Of(trace: null, Context) };
 
     internal virtual TimerDescription Describe()
         => new() { Name = Name, Command = Command, Body = Body, DueAt = DueAt, Failure = Failure };

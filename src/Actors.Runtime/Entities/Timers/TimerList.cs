@@ -39,11 +39,13 @@ internal static class TimerList
         ImmutableArray<HandlerTimer> changes,
         Moment now,
         StoredTimer? fired = null,
-        string? trace = null)
+        Metadata? metadata = null)
     {
         foreach (var change in changes)
         {
-            timers = change.Command is { } command ? Set(timers, Create(change, command, now, fired, trace)) : Remove(timers, change.Name);
+            timers = change.Command is { } command
+                ? Set(timers, Create(change, command, now, fired, metadata))
+                : Remove(timers, change.Name);
         }
 
         return timers;
@@ -75,13 +77,13 @@ internal static class TimerList
         return timers.ToDictionary(timer => timer.Name, timer => timer.DueAt);
     }
 
-    private static StoredTimer Create(HandlerTimer timer, object command, Moment now, StoredTimer? fired, string? trace) => new()
+    private static StoredTimer Create(HandlerTimer timer, object command, Moment now, StoredTimer? fired, Metadata? metadata) => new()
     {
         Name = timer.Name,
         Command = WireNames.Of(command.GetType()),
         Body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options),
         DueAt = DueTimeOf(timer, now, fired),
-        Trace = trace,
+        Metadata = metadata,
     };
 
     /// <summary>

@@ -143,15 +143,18 @@ internal static class TimerMachine
             Command = command,
             Lifetime = type.Lifetime,
             Timer = timer,
-            Trace = trace,
+            Metadata = Metadata.Of(trace, timer.Context),
             Targets = targets,
         };
         var executed = EntityMachine.Handle(image with { State = rest }, live: rest, request, now);
         var refusal = (executed.Reply as CommandReply.Refused)?.Refusal;
         if (refusal is { Code: not ActorsErrorCode.CommandRefused }) return Fail(stored, timer, refusal, now.Utc);
 
+        // The context is that of the timer in this image. It may have been set again since it was found due.
+        var emitted = ImmutableArray.CreateRange(executed.Events, one => one with { Metadata = request.Metadata });
+
         // Nobody gets the reply, so an event tells of a refusal.
-        var events = refusal is null ? executed.Events : executed.Events.Add(EventOf("timer-refused", timer, refusal.Reason!));
+        var events = refusal is null ? emitted : emitted.Add(EventOf("timer-refused", timer, refusal.Reason!));
         var outcome = new TimerOutcome(refusal is null ? "done" : "refused", Delay: now.Utc - timer.NextAt);
         var changed = executed.Writes ? executed.Next : rest;
         if (changed?.State is null) return new() { Reply = outcome, Writes = true, Next = changed, Events = events, Due = executed.Due };
@@ -176,7 +179,7 @@ internal static class TimerMachine
     }
 
     private static RecordEvent EventOf(string type, StoredTimer timer, string code)
-        => new(type, new TimerEventData(timer.Name, timer.Command, code), IsDue: true);
+        => timer.EventOf(type, new TimerEventData(timer.Name, timer.Command, code));
 }
 
 /// <summary>What became of a timer.</summary>

@@ -34,6 +34,7 @@ internal sealed partial class GrainDelivery(
         }
 
         EventContext.EnterAs(subscription, chain);
+        received.Context.Enter();
         using var span = DeliveryTrace.Start(subscription, delivery.Events, isBatch: false);
         var delivering = _to switch
         {
