@@ -73,7 +73,7 @@ internal readonly record struct RecordEvent(string Type, object Data, bool Lates
     /// <summary>The id of the event, if its sender has chosen one.</summary>
     public Guid? Id { get; init; }
 
-    /// <summary>The trace and the context that the event belongs to. What is null here is taken from its command.</summary>
+    /// <summary>The trace and the context that the event belongs to. Null: those of its command.</summary>
     public Metadata? Metadata { get; init; }
 
     /// <summary>The chain that the event continues. Null: that of its command.</summary>

@@ -189,9 +189,9 @@ internal static class RecordWrites
         }
     }
 
-    /// <summary>Each part by itself, so that an event's context does not depend on whether it is traced.</summary>
+    /// <summary>An event with metadata of its own can take its command's trace, but never its context.</summary>
     private static Metadata? Complete(Metadata? own, Metadata? ofCommand)
-        => own is null ? ofCommand : Metadata.Of(own.Trace ?? ofCommand?.Trace, own.Context ?? ofCommand?.Context);
+        => own is null ? ofCommand : Metadata.Of(own.Trace ?? ofCommand?.Trace, own.Context);
 
     private static NewEvent Serialize(CausedEvent caused)
     {
