@@ -8,7 +8,27 @@ public static class ActorsModelBuilderExtensions
 {
     internal const string ReceiptEntity = "Actors.Receipt";
 
-    /// <summary>Adds the table <c>actors_outbox</c>, which has the messages that are not delivered yet.</summary>
+    /// <summary>
+    /// Adds the table <c>actors_outbox</c>, which has the messages that are not delivered yet, and <c>actors_receipts</c>, which
+    /// <c>ExecuteOnceAsync</c> needs. SQL Server, MySQL and Oracle Database get only the first.
+    /// </summary>
+    /// <example>
+    /// <code>
+    /// protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActors();
+    /// </code>
+    /// </example>
+    public static ModelBuilder AddActors(this ModelBuilder modelBuilder)
+    {
+        ArgumentNullException.ThrowIfNull(modelBuilder);
+        modelBuilder.Entity<OutboxMessage>().Property(message => message.MetadataJson).HasColumnName("metadata");
+        modelBuilder.AddActorsOutbox();
+        return Providers.Of(Providers.NameOf(modelBuilder)).LacksReceipts() ? modelBuilder : modelBuilder.AddActorsReceipts();
+    }
+
+    /// <summary>
+    /// Adds only the table <c>actors_outbox</c>, without the column for an <see cref="Actors.ActorsContext"/>. Prefer
+    /// <see cref="AddActors"/>.
+    /// </summary>
     /// <example>
     /// <code>
     /// protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActorsOutbox();

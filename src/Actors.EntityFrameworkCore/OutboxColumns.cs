@@ -45,7 +45,7 @@ internal static class OutboxColumns
         }
     }
 
-    /// <summary>Code after <c>AddActorsOutbox</c> can change a column so that SQL Server would store '?' for a character.</summary>
+    /// <summary>Code after <c>AddActors</c> can change a column so that SQL Server would store '?' for a character.</summary>
     /// <exception cref="ActorsSetupException">A column would lose text.</exception>
     internal static void RequireFit(DbContext context)
     {
@@ -60,7 +60,7 @@ internal static class OutboxColumns
             var name = context.GetType().Name;
             throw new ActorsSetupException(
                 $"{name} maps the outbox's column '{column.GetColumnName()}' to {mapping.StoreType}, but ids and bodies need nvarchar "
-                + "with Unicode. Move modelBuilder.AddActorsOutbox() to the end of OnModelCreating, and add a migration.");
+                + "with Unicode. Move modelBuilder.AddActors() to the end of OnModelCreating, and add a migration.");
         }
     }
 

@@ -12,7 +12,7 @@ public sealed class OrdersDb(DbContextOptions<OrdersDb> options) : DbContext(opt
 
     public async Task ShipAsync(string orderId) => await Shipments.AddAsync(new Shipment(orderId));
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActorsOutbox().AddActorsReceipts();
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActors();
 }
 
 public sealed record Order(string Id, string Sku);

@@ -9,7 +9,8 @@ namespace Microsoft.EntityFrameworkCore;
 
 /// <summary>
 /// Adds messages to a context, as <c>Add</c> adds rows. <c>SaveChanges</c> commits both together, and a rollback sends nothing. Each
-/// message takes effect once, and those to one target in order. Needs <c>AddActorsOutbox</c> on the services and on the model.
+/// message takes effect once, and those to one target in order. Needs <c>AddActorsOutbox</c> on the services, and <c>AddActors</c> on
+/// the model.
 /// </summary>
 public static class ActorsOutboxDbContextExtensions
 {

@@ -11,9 +11,10 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
     public Task<List<T>> ReadAsync<T>(Func<IQueryable<OutboxMessage>, IQueryable<T>> query, CancellationToken cancellationToken)
         => database.UseAsync(context => query(RowsOf(context)).ToListAsync(cancellationToken), cancellationToken);
 
-    public Task<int> UpdateAsync(Expression<Func<OutboxMessage, bool>> which, MessageChange change, CancellationToken cancellationToken)
+    public Task<int> UpdateAsync(
+        Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, MessageChange change, CancellationToken cancellationToken)
         => database.UseAsync(
-            context => RowsOf(context).Where(which).ExecuteUpdateAsync(set => Apply(change, set), cancellationToken), cancellationToken);
+            context => which(RowsOf(context)).ExecuteUpdateAsync(set => Apply(change, set), cancellationToken), cancellationToken);
 
     public Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
         => database.UseAsync(context => RowsOf(context).Where(which).ExecuteDeleteAsync(cancellationToken), cancellationToken);

@@ -5,8 +5,8 @@ internal sealed class EarlierRuns
 {
     private readonly Dictionary<string, List<OutboxMessage>> _inDoubt = [];
     private readonly HashSet<Guid> _idsInDoubt = [];
-    private readonly Dictionary<(string Target, MessageType Type, string Name), OutboxMessage> _neverSaved = [];
-    private readonly HashSet<(string Target, MessageType Type, string Name, string Body)> _committed = [];
+    private readonly Dictionary<(string Address, MessageType Type, string Name), OutboxMessage> _neverSaved = [];
+    private readonly HashSet<MessageData> _committed = [];
 
     /// <summary>What the runs with a commit in doubt have written.</summary>
     internal RowWrites Writes { get; } = new();
@@ -18,14 +18,14 @@ internal sealed class EarlierRuns
             switch (message.Commit?.State)
             {
                 case null:
-                    _neverSaved[(message.Target, message.Type, message.Name)] = message;
+                    _neverSaved[(message.Address, message.Type, message.Name)] = message;
                     break;
                 case CommitState.InDoubt when _idsInDoubt.Add(message.Id):
-                    _inDoubt.TryAdd(message.Target, []);
-                    _inDoubt[message.Target].Add(message);
+                    _inDoubt.TryAdd(message.Address, []);
+                    _inDoubt[message.Address].Add(message);
                     break;
                 case CommitState.Succeeded:
-                    _committed.Add((message.Target, message.Type, message.Name, message.Body));
+                    _committed.Add(message.Data);
                     break;
             }
         }
@@ -36,13 +36,13 @@ internal sealed class EarlierRuns
     /// <summary>Returns a like message that a failed run has left in the context, even if a later run has saved it since.</summary>
     internal OutboxMessage? FindLeftOver(OutboxMessage message, Predicate<OutboxMessage> isUnsaved)
     {
-        if (!_neverSaved.TryGetValue((message.Target, message.Type, message.Name), out var earlier)) return null;
+        if (!_neverSaved.TryGetValue((message.Address, message.Type, message.Name), out var earlier)) return null;
         return earlier.Commit is not null || isUnsaved(earlier) ? earlier : null;
     }
 
-    internal bool HasCommitted(OutboxMessage message) => _committed.Contains((message.Target, message.Type, message.Name, message.Body));
+    internal bool HasCommitted(OutboxMessage message) => _committed.Contains(message.Data);
 
-    internal bool HasInDoubt(OutboxMessage message) => _inDoubt.TryGetValue(message.Target, out var all) && all.Exists(message.IsLike);
+    internal bool HasInDoubt(OutboxMessage message) => _inDoubt.TryGetValue(message.Address, out var all) && all.Exists(message.IsLike);
 
     /// <summary>
     /// Returns the next like message in doubt if it has the same data, and moves past it. The same ids in another order would make the
@@ -50,12 +50,12 @@ internal sealed class EarlierRuns
     /// </summary>
     internal OutboxMessage? FindInDoubt(OutboxMessage message, Dictionary<string, int> positions)
     {
-        if (!_inDoubt.TryGetValue(message.Target, out var all)) return null;
+        if (!_inDoubt.TryGetValue(message.Address, out var all)) return null;
 
-        var index = all.FindIndex(positions.GetValueOrDefault(message.Target), message.IsLike);
+        var index = all.FindIndex(positions.GetValueOrDefault(message.Address), message.IsLike);
         if (index < 0 || !all[index].HasSameData(message)) return null;
 
-        positions[message.Target] = index + 1;
+        positions[message.Address] = index + 1;
         return all[index];
     }
 }

@@ -25,6 +25,17 @@ internal sealed record Failure(string Code, string Detail)
         IsFinal = true,
     };
 
+    internal static Failure JobIdTaken { get; } = IdTaken with
+    {
+        Detail = "A job with this id was enqueued before, so this message has enqueued nothing. Drop it. Give each job its own id, or pass "
+            + "dropIfEnqueued: true to Enqueue if a second job should do nothing.",
+    };
+
+    internal static Failure ContextUnreadable { get; } = new(
+        "context-unreadable",
+        "The message has a context that this process cannot read, so it was not delivered. Call modelBuilder.AddActors() in every "
+        + "instance of the application. If they all do, the row's column 'metadata' is damaged.");
+
     /// <summary>Whether no later attempt can succeed. The message then waits for an operator, and later ones pass it.</summary>
     internal bool IsFinal { get; init; }
 

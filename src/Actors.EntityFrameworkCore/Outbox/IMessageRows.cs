@@ -8,7 +8,8 @@ internal interface IMessageRows
     Task<List<T>> ReadAsync<T>(Func<IQueryable<OutboxMessage>, IQueryable<T>> query, CancellationToken cancellationToken);
 
     /// <summary>Returns how many messages have changed.</summary>
-    Task<int> UpdateAsync(Expression<Func<OutboxMessage, bool>> which, MessageChange change, CancellationToken cancellationToken);
+    Task<int> UpdateAsync(
+        Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, MessageChange change, CancellationToken cancellationToken);
 
     Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken);
 

@@ -11,11 +11,12 @@ internal sealed class MemoryRows : IMessageRows
     public Task<List<T>> ReadAsync<T>(Func<IQueryable<OutboxMessage>, IQueryable<T>> query, CancellationToken cancellationToken)
         => Task.FromResult(query(CopyAll().AsQueryable()).ToList());
 
-    public Task<int> UpdateAsync(Expression<Func<OutboxMessage, bool>> which, MessageChange change, CancellationToken cancellationToken)
+    public Task<int> UpdateAsync(
+        Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, MessageChange change, CancellationToken cancellationToken)
     {
         lock (_rows)
         {
-            var found = _rows.AsQueryable().Where(which).ToList();
+            var found = which(_rows.AsQueryable()).ToList();
             foreach (var row in found) Apply(change, row);
             return Task.FromResult(found.Count);
         }

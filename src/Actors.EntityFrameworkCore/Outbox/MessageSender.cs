@@ -37,9 +37,9 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
 
     private Task<Failure?> CallAsync(OutboxMessage message, CancellationToken cancellationToken) => message.Type switch
     {
-        MessageType.Start or MessageType.DroppableStart => _sagaMessages.StartAsync(message, cancellationToken),
+        _ when message.IsStart => _sagaMessages.StartAsync(message, cancellationToken),
         MessageType.Signal or MessageType.DroppableSignal => _sagaMessages.SignalAsync(message, cancellationToken),
-        MessageType.Cancel or MessageType.DroppableCancel => _sagaMessages.CancelAsync(message, cancellationToken),
+        MessageType.Cancel or MessageType.DroppableCancel or MessageType.CancelJob => _sagaMessages.CancelAsync(message, cancellationToken),
         MessageType.Command => ExecuteAsync(message, cancellationToken),
         _ => Task.FromResult<Failure?>(Failure.OfLaterRelease),
     };

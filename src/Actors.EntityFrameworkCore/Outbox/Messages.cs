@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Sagas;
 
 namespace Actors.EntityFrameworkCore;
@@ -22,6 +24,33 @@ internal static class Messages
             Body = input,
             Tags = listed.Length == 0 ? null : JsonSerializer.Serialize(listed),
         };
+    }
+
+    internal static OutboxMessage Job(JobRequest job, bool hasGeneratedId, bool isDroppable) => new()
+    {
+        Type = isDroppable ? MessageType.DroppableJob : MessageType.Job,
+        Target = TargetOfSaga(job.Name, job.Id),
+        Body = JsonSerializer.Serialize(new JobBody(job.Input, job.DueAt), JsonSerializerOptions.Web),
+        Tags = job.Tags.IsEmpty ? null : JsonSerializer.Serialize(job.Tags),
+        JobInput = job.Input,
+        HasGeneratedId = hasGeneratedId,
+    };
+
+    internal static JobRequest ReadJob(OutboxMessage message)
+    {
+        var body = JsonSerializer.Deserialize<JobBody>(message.Body, JsonSerializerOptions.Web)!;
+        return new JobRequest(message.Definition, message.Key, body.Input, body.DueAt, ReadTags(message));
+    }
+
+    internal static ImmutableArray<string> ReadTags(OutboxMessage message)
+        => JsonSerializer.Deserialize<ImmutableArray<string>>(message.Tags ?? "[]");
+
+    internal static OutboxMessage CancelJob(string name, string id, string? reason)
+    {
+        Require(Names.ValidateType("job name", name) ?? Names.Validate("job id", id));
+        var message = Cancel(name, id, reason, isDroppable: true);
+        message.Type = MessageType.CancelJob;
+        return message;
     }
 
     internal static OutboxMessage Signal(string definition, string id, string name, string payload, bool isDroppable)
@@ -93,3 +122,8 @@ internal static class Messages
         }
     }
 }
+
+/// <summary>The body of a message that enqueues a job. It is stored.</summary>
+/// <param name="Input">The input as JSON text.</param>
+/// <param name="DueAt">When the job is due; null for at once.</param>
+internal sealed record JobBody(string Input, DateTimeOffset? DueAt);

@@ -61,7 +61,11 @@ internal sealed partial class OutboxCourier(
 
     private async Task<Failure?> SendAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
-        using var activity = OutboxInstruments.StartDelivery(message);
+        if (MessageMetadata.Read(message) is not { } metadata) return Failure.ContextUnreadable;
+
+        // Also an empty one, which replaces that of whoever has asked for the delivery.
+        (metadata.Context ?? ActorsContext.Empty).Enter();
+        using var activity = OutboxInstruments.StartDelivery(message, metadata.Trace);
         var failure = await sender.SendAsync(message, cancellationToken).ConfigureAwait(false);
         if (failure is not null) activity?.SetStatus(ActivityStatusCode.Error, failure.Code);
         return failure;

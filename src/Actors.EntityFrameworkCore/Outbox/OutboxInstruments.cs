@@ -31,10 +31,10 @@ internal sealed class OutboxInstruments
     internal OutboxCensus? Census { get; set; }
 
     /// <summary>Continues the trace that has saved the message. A message without one starts none.</summary>
-    internal static Activity? StartDelivery(OutboxMessage message)
+    internal static Activity? StartDelivery(OutboxMessage message, string? trace)
     {
         if (!Source.HasListeners()) return null;
-        if (!ActivityContext.TryParse(message.TraceParent, traceState: null, isRemote: true, out var parent)) return null;
+        if (!ActivityContext.TryParse(trace, traceState: null, isRemote: true, out var parent)) return null;
         return Source.StartActivity("outbox deliver", ActivityKind.Producer, parent)
             ?.SetTag("actors.outbox.target", message.Target)
             .SetTag("messaging.system", "actors")

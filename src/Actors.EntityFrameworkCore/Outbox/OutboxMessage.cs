@@ -1,11 +1,18 @@
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>A start, a signal, a cancellation or a command that was saved with the application's rows, and is not delivered yet.</summary>
+/// <summary>
+/// A job, a start, a signal, a cancellation or a command that was saved with the application's rows, and is not delivered yet.
+/// </summary>
 /// <remarks>The class is not sealed, so that contexts with lazy-loading proxies accept it.</remarks>
 public class OutboxMessage
 {
     /// <summary>The due time of a message that is set aside for an operator. Later messages pass it.</summary>
     internal const long Never = long.MaxValue;
+
+    /// <summary>
+    /// Is added to the stored type of a message with a context. A process that cannot read the context then does not deliver the message.
+    /// </summary>
+    internal const int ContextFormat = 100;
 
     /// <summary>Identifies the message, and its request to the target.</summary>
     public Guid Id { get; internal set; }
@@ -13,7 +20,7 @@ public class OutboxMessage
     /// <summary>The saga or entity, such as <c>saga/place-order/o-1</c> or <c>entity/stock/apple</c>.</summary>
     public string Target { get; internal set; } = "";
 
-    /// <summary>The name of the command or signal. Empty for a start, and <c>cancel</c> for a cancellation.</summary>
+    /// <summary>The name of the command or signal. Empty for a job or a start, and <c>cancel</c> for a cancellation.</summary>
     public string Name { get; internal set; } = "";
 
     /// <summary>How many attempts have failed.</summary>
@@ -34,20 +41,24 @@ public class OutboxMessage
     /// <summary>Not mapped. A query must use <see cref="TypeNumber"/>.</summary>
     internal MessageType Type
     {
-        get => (MessageType)TypeNumber;
+        get => (MessageType)(TypeNumber % ContextFormat);
         set => TypeNumber = (int)value;
     }
 
     /// <summary>A compiled model names each mapped type in the application's source, where an internal enum is inaccessible.</summary>
     internal int TypeNumber { get; set; }
 
-    /// <summary>The command, the input, the payload, or the reason of a cancellation, as JSON text.</summary>
+    /// <summary>The command, the input, the payload, the reason of a cancellation, or a <see cref="JobBody"/>, as JSON text.</summary>
     internal string Body { get; set; } = "";
 
-    /// <summary>The tags of a start, as a JSON array.</summary>
+    /// <summary>The tags of a job or a start, as a JSON array.</summary>
     internal string? Tags { get; set; }
 
+    /// <summary>The trace, if the model lacks <see cref="MetadataJson"/>.</summary>
     internal string? TraceParent { get; set; }
+
+    /// <summary>The trace and the context. Only <c>AddActors</c> maps it.</summary>
+    internal string? MetadataJson { get; set; }
 
     /// <summary>
     /// No attempt that the target must remember was earlier. All times are Unix milliseconds, which every database compares.
@@ -63,10 +74,34 @@ public class OutboxMessage
     /// <summary>The commit of its save, while the sender holds the message. It is not stored.</summary>
     internal CommitOutcome? Commit { get; set; }
 
-    internal bool IsStart => Type is MessageType.Start or MessageType.DroppableStart;
+    /// <summary>The input of a job, while the sender holds the message. It is not stored.</summary>
+    internal string? JobInput { get; set; }
+
+    /// <summary>Whether the sender has left the id of its job to us. It is not stored.</summary>
+    internal bool HasGeneratedId { get; set; }
+
+    /// <summary>The sender's context, while the sender holds the message. It is not stored.</summary>
+    internal ActorsContext Context { get; set; } = ActorsContext.Empty;
+
+    internal bool IsJob => Type is MessageType.Job or MessageType.DroppableJob;
+
+    internal bool IsStart => IsJob || Type is MessageType.Start or MessageType.DroppableStart;
+
+    /// <summary>Whether an equal message would have a second effect. A saga takes its start and each signal only once.</summary>
+    internal bool IsCumulative => Type == MessageType.Command || HasGeneratedId;
+
+    /// <summary>The target as the sender has named it, which is the same if the sender's code runs again.</summary>
+    internal string Address => HasGeneratedId ? Kind : Target;
+
+    /// <summary>What the sender has asked for. A job's due time is left out, because a delay gives another one in each run.</summary>
+    internal MessageData Data => new(Address, Type, Name, JobInput ?? Body, IsJob ? Tags : null, Context);
+
+    /// <summary>Names a cumulative message in a sentence.</summary>
+    internal string Subject => IsJob ? $"the job '{Definition}'" : $"the command '{Name}' to {Target}";
 
     /// <summary>Whether the sender has said that the message may be dropped if it is late or repeated.</summary>
-    internal bool IsDroppable => Type is MessageType.DroppableStart or MessageType.DroppableSignal or MessageType.DroppableCancel;
+    internal bool IsDroppable => Type is MessageType.DroppableStart or MessageType.DroppableSignal or MessageType.DroppableCancel
+        or MessageType.DroppableJob or MessageType.CancelJob;
 
     internal string Kind => Target[..Target.LastIndexOf('/')];
 
@@ -76,10 +111,16 @@ public class OutboxMessage
 
     internal OutboxMessage Copy() => (OutboxMessage)MemberwiseClone();
 
-    internal bool IsLike(OutboxMessage other) => (Target, Type, Name) == (other.Target, other.Type, other.Name);
+    internal bool IsLike(OutboxMessage other) => (Address, Type, Name) == (other.Address, other.Type, other.Name);
 
-    internal bool HasSameData(OutboxMessage other) => IsLike(other) && Body == other.Body;
+    internal bool HasSameData(OutboxMessage other) => Data == other.Data;
+
+    /// <summary>Makes this a copy of an earlier message with the same data, also in the id and the due time of a job.</summary>
+    internal void Repeat(OutboxMessage earlier) => (Id, Target, Body) = (earlier.Id, earlier.Target, earlier.Body);
 }
+
+/// <summary>What two messages have in common if one may repeat the other.</summary>
+internal sealed record MessageData(string Address, MessageType Type, string Name, string Body, string? Tags, ActorsContext Context);
 
 /// <summary>The numbers are stored.</summary>
 internal enum MessageType
@@ -92,4 +133,7 @@ internal enum MessageType
     DroppableStart = 5,
     DroppableSignal = 6,
     DroppableCancel = 7,
+    Job = 8,
+    DroppableJob = 9,
+    CancelJob = 10,
 }

@@ -9,6 +9,9 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 {
     private const long Never = OutboxMessage.Never;
 
+    private static readonly List<int> Starts =
+        [(int)MessageType.Start, (int)MessageType.DroppableStart, (int)MessageType.Job, (int)MessageType.DroppableJob];
+
     private readonly DatabaseRows _stored = new(database);
 
     internal event Action? FailureStored;
@@ -18,24 +21,18 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     internal static IEntityType RequireInModel(DbContext context) => context.Model.FindEntityType(typeof(OutboxMessage))
         ?? throw new ActorsSetupException(
             $"The model of {context.GetType().Name} has no outbox. "
-            + "Call modelBuilder.AddActorsOutbox() in OnModelCreating, and add a migration.");
+            + "Call modelBuilder.AddActors() in OnModelCreating, and add a migration.");
 
     internal Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken) => Rows.HasDueAsync(due, cancellationToken);
 
     internal Task<OutboxCensus> CountAsync(CancellationToken cancellationToken) => Rows.CountAsync(cancellationToken);
 
     internal Task<List<string>> ListDueTargetsAsync(DueRange due, int limit, CancellationToken cancellationToken) => Rows.ReadAsync(
-        rows => rows.Where(row => row.DueAt <= due.Now || (row.DueAt > due.Horizon && row.DueAt < Never))
-            .OrderBy(row => row.DueAt)
-            .Select(row => row.Target)
-            .Take(limit),
-        cancellationToken);
+        rows => Due(rows, due).OrderBy(row => row.DueAt).Select(row => row.Target).Take(limit), cancellationToken);
 
     /// <summary>Keeps the sweeps of other processes from these targets for a while. It only saves work.</summary>
     internal Task ClaimAsync(List<string> targets, DueRange due, long until, CancellationToken cancellationToken) => Rows.UpdateAsync(
-        row => targets.Contains(row.Target) && (row.DueAt <= due.Now || (row.DueAt > due.Horizon && row.DueAt < Never)),
-        new MessageChange { DueAt = until },
-        cancellationToken);
+        rows => Due(rows, due).Where(row => targets.Contains(row.Target)), new MessageChange { DueAt = until }, cancellationToken);
 
     /// <summary>Returns the message that is next for a target, or null.</summary>
     internal async Task<OutboxMessage?> ReadHeadAsync(string target, CancellationToken cancellationToken)
@@ -50,7 +47,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 
             // A signal that was saved before its saga's start would otherwise block that start.
             return ready
-                .OrderBy(row => row.TypeNumber == (int)MessageType.Start || row.TypeNumber == (int)MessageType.DroppableStart ? 0 : 1)
+                .OrderBy(row => Starts.Contains(row.TypeNumber % OutboxMessage.ContextFormat) ? 0 : 1)
                 .ThenBy(row => row.Sequence)
                 .Take(1);
         }
@@ -67,7 +64,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     {
         var change = new MessageChange { Failed = (failure, retryAt), DueAt = failure.IsFinal ? Never : null };
         var changed = await Rows.UpdateAsync(
-            row => row.Id == message.Id && row.Since == message.Since && row.DueAt < Never,
+            rows => Waiting(rows).Where(row => row.Id == message.Id && row.Since == message.Since),
             change,
             cancellationToken).ConfigureAwait(false);
         if (changed == 0) return false;
@@ -78,7 +75,9 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 
     /// <summary>Sets when a sweep next looks at a target.</summary>
     internal Task SetDueAsync(string target, long dueAt, CancellationToken cancellationToken) => Rows.UpdateAsync(
-        row => row.Target == target && row.DueAt != dueAt && row.DueAt < Never, new MessageChange { DueAt = dueAt }, cancellationToken);
+        rows => Waiting(rows).Where(row => row.Target == target && row.DueAt != dueAt),
+        new MessageChange { DueAt = dueAt },
+        cancellationToken);
 
     internal Task<List<string>> ListTargetsAsync(CancellationToken cancellationToken)
         => Rows.ReadAsync(rows => Waiting(rows).Select(row => row.Target).Distinct(), cancellationToken);
@@ -93,9 +92,12 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     }
 
     internal Task RetryAsync(OutboxMessage message, MessageChange change, CancellationToken cancellationToken)
-        => Rows.UpdateAsync(row => row.Id == message.Id, change, cancellationToken);
+        => Rows.UpdateAsync(rows => rows.Where(row => row.Id == message.Id), change, cancellationToken);
 
     private static IQueryable<OutboxMessage> Waiting(IQueryable<OutboxMessage> rows) => rows.Where(row => row.DueAt < Never);
+
+    private static IQueryable<OutboxMessage> Due(IQueryable<OutboxMessage> rows, DueRange due)
+        => rows.Where(row => row.DueAt <= due.Now || (row.DueAt > due.Horizon && row.DueAt < Never));
 
     private static IQueryable<OutboxMessage> Failed(IQueryable<OutboxMessage> rows)
         => rows.Where(row => row.ErrorCode != null).OrderBy(row => row.Sequence);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Hosting;
@@ -23,6 +22,8 @@ internal sealed partial class OutboxWriter(
     /// <summary>Checks the inputs and signals of sagas.</summary>
     internal LostValues LostValues { get; } = new(logger);
 
+    internal DateTimeOffset Now => time.GetUtcNow();
+
     internal static OutboxWriter Of(DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -45,13 +46,12 @@ internal sealed partial class OutboxWriter(
 
     internal void Add(DbContext context, OutboxMessage message)
     {
-        OutboxTable.RequireInModel(context);
+        MessageMetadata.Capture(context, message);
         RequireReach(context);
-        var now = time.GetUtcNow();
+        var now = Now;
         message.Id = Guid.CreateVersion7();
         message.Since = now.ToUnixTimeMilliseconds();
         message.DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds();
-        message.TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
 
         var unsaved = ContextEvents.Follow(context, handover).Unsaved;
 
@@ -93,6 +93,8 @@ internal sealed partial class OutboxWriter(
         MessageType.Start or MessageType.DroppableStart => targets.CheckStart(message.Definition, message.Key, message.Body),
         MessageType.Signal or MessageType.DroppableSignal => targets.CheckSignal(message.Definition, message.Name, message.Body),
         MessageType.Cancel or MessageType.DroppableCancel => targets.CheckSaga(message.Definition),
+        MessageType.Job or MessageType.DroppableJob => targets.CheckJob(message.Definition, message.Key, message.JobInput),
+        MessageType.CancelJob => targets.CheckJob(message.Definition, message.Key, input: null),
         _ => targets.CheckCommand(message.Kind[EntityAttribute.KindPrefix.Length..], message.Name, message.Body),
     };
 

@@ -14,29 +14,25 @@ internal sealed class SagaMessageSender(SagaClient sagas)
 {
     private const string SignalRefused = "signal-refused";
 
-    private const string IdUsed = "A saga with this id has other input, or was purged, so this message has started nothing. "
-        + "Drop it, and give each saga its own id.";
-
     private const string LateAdvice = "Drop the message. If such a message may be ignored, pass dropIfLate: true when you add it.";
 
     internal async Task<Failure?> StartAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
-        var start = new StartSaga
-        {
-            Input = message.Body,
-            Tags = [.. JsonSerializer.Deserialize<string[]>(message.Tags ?? "[]")!],
-            Nonce = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(message.Id.ToByteArray())),
-        };
+        var nonce = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(message.Id.ToByteArray()));
+        var start = message.IsJob
+            ? Messages.ReadJob(message).ToStart(nonce)
+            : new StartSaga { Input = message.Body, Tags = Messages.ReadTags(message), Nonce = nonce };
         try
         {
             var done = await SagaOf(message).SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken)
                 .ConfigureAwait(false);
-            return done.Created || LegacyMessages.MayHaveStartedUnnamed(message) ? null : Failure.IdTaken;
+            if (done.Created || LegacyMessages.MayHaveStartedUnnamed(message)) return null;
+            return message.IsJob ? Failure.JobIdTaken : Failure.IdTaken;
         }
         catch (ActorsException refused) when (refused.Code is ActorsErrorCode.SagaInputDiffers or ActorsErrorCode.Purged)
         {
             // A retry would start a second saga once the first one has expired.
-            return Failure.Final(refused.Refusal with { Detail = IdUsed });
+            return Failure.Final(refused.Refusal with { Detail = IdUsed(message.IsJob ? "job" : "saga") });
         }
     }
 
@@ -72,6 +68,10 @@ internal sealed class SagaMessageSender(SagaClient sagas)
             return current.Status == SagaStatus.Compensated ? null : Late(refused.Refusal);
         }
     }
+
+    private static string IdUsed(string noun)
+        => $"A {noun} with this id has other input, or was purged, so this message has started nothing. "
+            + $"Drop it, and give each {noun} its own id.";
 
     private static string RequestIdOf(OutboxMessage message) => $"outbox/{message.Id:N}";
 

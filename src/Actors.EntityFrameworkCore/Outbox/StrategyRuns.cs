@@ -17,7 +17,7 @@ internal sealed class StrategyRuns
     private EarlierRuns _earlier = new();
 
     /// <summary>Decides about a message that is about to be added. A repeat gets the id of the message that it repeats.</summary>
-    /// <exception cref="InvalidOperationException">A command could be sent twice.</exception>
+    /// <exception cref="InvalidOperationException">A command or a job could be sent twice.</exception>
     internal static Admission Admit(OutboxMessage message, Predicate<OutboxMessage> isUnsaved)
     {
         var admission = Admission.New;
@@ -26,7 +26,7 @@ internal sealed class StrategyRuns
     }
 
     /// <summary>Call it before each save.</summary>
-    /// <exception cref="InvalidOperationException">The run repeats a command in doubt, but writes other rows.</exception>
+    /// <exception cref="InvalidOperationException">The run repeats a command or a job in doubt, but writes other rows.</exception>
     internal static void NoteSave(DbContext context) => Use(runs =>
     {
         runs._current.Writes.Add(context);
@@ -52,10 +52,10 @@ internal sealed class StrategyRuns
         }
     }
 
-    private static InvalidOperationException InDoubt(OutboxMessage command) => new(
-        $"The reply to a commit was lost, so the command '{command.Name}' to {command.Target} may have been committed with your rows. "
+    private static InvalidOperationException InDoubt(OutboxMessage message) => new(
+        $"The reply to a commit was lost, so {message.Subject} may have been committed with your rows. "
         + "EF Core has run the work again, and this run is not known to be the same, so it was stopped. Read your rows: if they have "
-        + "the change, the command is delivered once. Otherwise repeat the work.");
+        + "the change, it is delivered once. Otherwise repeat the work.");
 
     private void Enter(int number)
     {
@@ -76,22 +76,21 @@ internal sealed class StrategyRuns
     {
         if (_current.Messages is [.., { Commit.State: not CommitState.Open }]) GoOnAfterCommit();
 
-        var isCommand = message.Type == MessageType.Command;
         if (_earlier.FindLeftOver(message, isUnsaved) is { } leftOver)
         {
-            if (isCommand) throw UnsavedMessages.LeftOver(message);
+            if (message.IsCumulative) throw UnsavedMessages.LeftOver(message);
             if (leftOver.HasSameData(message)) return Admission.AlreadyInContext;
         }
 
         var admission = _earlier.HasCommitted(message) ? Admission.EqualsCommitted : Admission.New;
         if (_earlier.FindInDoubt(message, _current.Positions) is { } repeated)
         {
-            message.Id = repeated.Id;
+            message.Repeat(repeated);
             admission = Admission.Repeat;
-            if (isCommand) _current.RepeatedCommand = message;
+            if (message.IsCumulative) _current.RepeatedCumulative = message;
             RequireSameWork();
         }
-        else if (isCommand && _earlier.HasInDoubt(message))
+        else if (message.IsCumulative && _earlier.HasInDoubt(message))
         {
             throw InDoubt(message);
         }
@@ -111,7 +110,7 @@ internal sealed class StrategyRuns
     /// <summary>A worker that has gone on to its next job can send an equal command. Only the rows tell it from a repeat.</summary>
     private void RequireSameWork()
     {
-        if (_current.RepeatedCommand is { } command && !_earlier.Writes.Covers(_current.Writes)) throw InDoubt(command);
+        if (_current.RepeatedCumulative is { } message && !_earlier.Writes.Covers(_current.Writes)) throw InDoubt(message);
     }
 
     /// <summary>One run of the delegate. Its number is that of the failures before it.</summary>
@@ -121,10 +120,10 @@ internal sealed class StrategyRuns
 
         internal RowWrites Writes { get; } = new();
 
-        /// <summary>For each target, how many of its messages in doubt this run has passed.</summary>
+        /// <summary>For each address, how many of its messages in doubt this run has passed.</summary>
         internal Dictionary<string, int> Positions { get; } = [];
 
-        internal OutboxMessage? RepeatedCommand { get; set; }
+        internal OutboxMessage? RepeatedCumulative { get; set; }
     }
 }
 

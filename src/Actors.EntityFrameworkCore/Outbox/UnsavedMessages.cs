@@ -10,7 +10,7 @@ internal sealed class UnsavedMessages(DbContext context)
 {
     private readonly List<OutboxMessage> _all = [];
     private readonly Dictionary<string, OutboxMessage> _lastOfTargets = [];
-    private readonly Dictionary<(string Target, string Name), (OutboxMessage Message, Run Run)> _lastOfNames = [];
+    private readonly Dictionary<(string Address, string Name), (OutboxMessage Message, Run Run)> _lastOfNames = [];
     private int _endedSaves;
     private int? _countAtSave;
 
@@ -26,19 +26,20 @@ internal sealed class UnsavedMessages(DbContext context)
     /// <summary>The application can have cleared the context.</summary>
     internal bool HasAny => _all.Exists(IsUnsaved);
 
-    internal static InvalidOperationException LeftOver(OutboxMessage command) => new(
-        $"The context still has the command '{command.Name}' to {command.Target} from work that has failed, so it would be sent "
+    internal static InvalidOperationException LeftOver(OutboxMessage message) => new(
+        $"The context still has {message.Subject} from work that has failed, so it would be sent "
         + "twice. Call ChangeTracker.Clear() before you repeat the work, or repeat only SaveChanges.");
 
     /// <summary>Call it before a message is added to the context. Returns false if the context has it already.</summary>
-    /// <exception cref="InvalidOperationException">The command is already there, from a run of the same code that has failed.</exception>
+    /// <exception cref="InvalidOperationException">The message is left from failed work, or its job is already cancelled.</exception>
     internal bool Add(OutboxMessage message)
     {
         var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
         if (IsLeftFromFailedWork(message, run)) return false;
+        if (message.IsJob) RequireNotCancelled(message);
 
         _all.Add(message);
-        _lastOfNames[(message.Target, message.Name)] = (message, run);
+        _lastOfNames[(message.Address, message.Name)] = (message, run);
         Order(message);
 
         // This event comes before all interceptors. A pool removes its handlers.
@@ -71,6 +72,14 @@ internal sealed class UnsavedMessages(DbContext context)
 
     internal bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
 
+    /// <summary>The job would be delivered first, so code that means to replace a job would cancel the new one.</summary>
+    private void RequireNotCancelled(OutboxMessage job)
+    {
+        if (!_lastOfTargets.TryGetValue(job.Target, out var earlier) || !IsUnsaved(earlier)) return;
+        throw new InvalidOperationException(
+            $"The context cancels the job '{job.Definition}/{job.Key}', so a new job with this id would never run. Give it another id.");
+    }
+
     private void Order(OutboxMessage message)
     {
         // The relay takes starts first, so they need no place in the order.
@@ -82,13 +91,13 @@ internal sealed class UnsavedMessages(DbContext context)
 
     /// <summary>
     /// Code that the application runs again after a failure finds the messages of its first run still in the context. A saga takes each
-    /// start and signal only once, so the first one is enough. But an entity may be meant to get a second command.
+    /// start and signal only once, so the first one is enough. But a second command or job may be meant.
     /// </summary>
     private bool IsLeftFromFailedWork(OutboxMessage message, Run run)
     {
-        if (!_lastOfNames.TryGetValue((message.Target, message.Name), out var earlier) || !IsUnsaved(earlier.Message)) return false;
+        if (!_lastOfNames.TryGetValue((message.Address, message.Name), out var earlier) || !IsUnsaved(earlier.Message)) return false;
         if (!earlier.Run.HasEndedBefore(run) && !RepeatsAbandonedSave(message)) return false;
-        if (message.Type != MessageType.Command) return earlier.Message.HasSameData(message);
+        if (!message.IsCumulative) return earlier.Message.HasSameData(message);
 
         throw LeftOver(message);
     }

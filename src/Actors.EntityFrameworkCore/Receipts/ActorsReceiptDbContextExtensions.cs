@@ -7,7 +7,7 @@ namespace Microsoft.EntityFrameworkCore;
 
 /// <summary>
 /// Lets code that runs at least once write through a context once. The changes are committed in one transaction with a receipt in the
-/// table <c>actors_receipts</c>, which <c>AddActorsReceipts</c> adds to the model. Works with PostgreSQL and SQLite, and in tests with
+/// table <c>actors_receipts</c>, which <c>AddActors</c> adds to the model. Works with PostgreSQL and SQLite, and in tests with
 /// EF Core's in-memory provider, which cannot roll back what the work has saved by itself.
 /// </summary>
 public static class ActorsReceiptDbContextExtensions

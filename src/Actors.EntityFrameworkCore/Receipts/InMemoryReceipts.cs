@@ -67,7 +67,7 @@ internal sealed class InMemoryReceipts(DbContext context, string id, Cancellatio
         if (context.Model.FindEntityType(ActorsModelBuilderExtensions.ReceiptEntity) is null)
         {
             throw new ActorsSetupException(
-                $"The model of {context.GetType().Name} has no receipts. Call modelBuilder.AddActorsReceipts() in OnModelCreating.");
+                $"The model of {context.GetType().Name} has no receipts. Call modelBuilder.AddActors() in OnModelCreating.");
         }
 
         try

@@ -133,5 +133,5 @@ internal sealed partial class ReceiptTransaction(
 /// <summary>The database has failed before any work was done.</summary>
 internal sealed class ReceiptException(DbException cause) : InvalidOperationException(
     $"The receipt could not be written, so nothing was done: {cause.Message} "
-    + "If the table actors_receipts does not exist, call modelBuilder.AddActorsReceipts(), add a migration and apply it.",
+    + "If the table actors_receipts does not exist, call modelBuilder.AddActors(), add a migration and apply it.",
     cause);

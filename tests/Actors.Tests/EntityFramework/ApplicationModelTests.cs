@@ -2,6 +2,7 @@ using Actors.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
+using Microsoft.EntityFrameworkCore.Migrations.Operations;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -24,6 +25,28 @@ public sealed class ApplicationModelTests
         using var current = new ModelContext(provider, convention, model => model.AddActorsOutbox().AddActorsReceipts());
 
         Assert.Empty(current.GetService<IMigrationsModelDiffer>().GetDifferences(released.Tables, current.Tables));
+    }
+
+    [Theory]
+    [InlineData("postgres")]
+    [InlineData("sqlite")]
+    public void The_whole_model_adds_one_column_to_the_released_one_in_any_order(string provider)
+    {
+        using var released = new ModelContext(provider, "short", ReleasedModel.AddBoth);
+        using var current = new ModelContext(provider, "short", model => model.AddActorsReceipts().AddActors().AddActorsOutbox());
+
+        var changes = current.GetService<IMigrationsModelDiffer>().GetDifferences(released.Tables, current.Tables);
+
+        var column = Assert.IsType<AddColumnOperation>(Assert.Single(changes));
+        Assert.Equal(("metadata", true, -1), (column.Name, column.IsNullable, column.MaxLength));
+    }
+
+    [Fact]
+    public void The_whole_model_has_no_receipts_where_they_cannot_work()
+    {
+        using var context = new ModelContext("sqlserver", "none", model => model.AddActors());
+
+        Assert.Equal("actors_outbox", Assert.Single(context.Tables.Tables).Name);
     }
 
     [Theory]

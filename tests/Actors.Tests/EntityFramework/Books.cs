@@ -20,7 +20,7 @@ internal sealed class Books(DbContextOptions options) : DbContext(options)
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         if (Database.IsNpgsql()) modelBuilder.HasDefaultSchema("My Books");
-        modelBuilder.AddActorsOutbox().AddActorsReceipts().Entity<Line>();
+        modelBuilder.AddActors().Entity<Line>();
 
         // EF Core sorts the statements of a save by their tables, so this one comes after the outbox.
         modelBuilder.Entity<Tariff>().ToTable("tariffs").ComplexProperty(tariff => tariff.Price);
@@ -28,6 +28,12 @@ internal sealed class Books(DbContextOptions options) : DbContext(options)
 
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
         => configurationBuilder.Properties<string>().HaveMaxLength(50);
+}
+
+/// <summary>The context of an application whose outbox has no column for metadata.</summary>
+internal sealed class ReleasedBooks(DbContextOptions<ReleasedBooks> options) : DbContext(options)
+{
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActorsOutbox();
 }
 
 internal sealed class Line

@@ -26,6 +26,9 @@ public abstract class BooksHost : SharedHost
         => NewInstance(services => services.AddActorsOutbox<Books>()
             .AddDbContext<Books>(options => (useDatabase ?? _useDatabase)(options.AddInterceptors(interceptors))));
 
+    internal IHost NewReleasedInstance(Action<DbContextOptionsBuilder> useDatabase)
+        => NewInstance(services => services.AddActorsOutbox<ReleasedBooks>().AddDbContext<ReleasedBooks>(useDatabase));
+
     internal IHost NewInstance(Func<IServiceCollection, IServiceCollection> addServices)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(settings: null);

@@ -70,7 +70,7 @@ public sealed class InMemoryReceiptTests
         var refusal = await Assert.ThrowsAsync<ActorsSetupException>(
             () => context.ExecuteOnceAsync(Step("a"), () => Task.CompletedTask, Cancel));
 
-        Assert.Contains("modelBuilder.AddActorsReceipts()", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("modelBuilder.AddActors()", refusal.Message, StringComparison.Ordinal);
     }
 
     private static StepInvocation Step(string key) => new() { IdempotencyKey = key };

@@ -64,7 +64,7 @@ public sealed class OtherDatabaseTests
 
         var refusal = Assert.Throws<ActorsSetupException>(() => OutboxColumns.RequireFit(wrong));
 
-        Assert.Contains("Move modelBuilder.AddActorsOutbox() to the end of OnModelCreating", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Move modelBuilder.AddActors() to the end of OnModelCreating", refusal.Message, StringComparison.Ordinal);
         OutboxColumns.RequireFit(advised);
 
         static ModelBuilder UseVarchar(ModelBuilder model)

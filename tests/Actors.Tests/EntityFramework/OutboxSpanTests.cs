@@ -29,9 +29,9 @@ public sealed class OutboxSpanTests
     public void A_delivery_names_its_messaging_system()
     {
         using var tracing = Trace(new Exported(source: null), OutboxInstruments.Name);
-        var message = new OutboxMessage { TraceParent = $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-01" };
+        var trace = $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-01";
 
-        using var delivery = OutboxInstruments.StartDelivery(message);
+        using var delivery = OutboxInstruments.StartDelivery(new OutboxMessage(), trace);
 
         Assert.Equal("actors", delivery!.GetTagItem("messaging.system"));
     }

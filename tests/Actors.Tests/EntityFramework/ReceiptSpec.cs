@@ -142,7 +142,7 @@ public abstract class ReceiptSpec(BooksHost app)
         var failure = await Assert.ThrowsAnyAsync<InvalidOperationException>(
             () => books.ExecuteOnceAsync(Step("no-table"), () => Task.CompletedTask, Cancel));
 
-        Assert.Contains("AddActorsReceipts()", failure.Message);
+        Assert.Contains("AddActors()", failure.Message);
     }
 
     // A pooled context would keep it for the application's next request.

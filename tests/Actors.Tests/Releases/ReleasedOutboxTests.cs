@@ -84,14 +84,15 @@ public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
     private async Task ContinueAsync(string release)
     {
         await WithBooksAsync(MoveToPresentAsync);
-        using var instance = NewInstance();
+        using var instance = app.NewReleasedInstance(UseDatabase);
+        var outbox = instance.Services.GetRequiredService<Outbox<ReleasedBooks>>();
 
-        var failed = Assert.Single(await OutboxOf(instance).ListFailedAsync(cancellationToken: Cancel));
+        var failed = Assert.Single(await outbox.ListFailedAsync(cancellationToken: Cancel));
         Assert.Equal(($"saga/settle/failed-{release}", "approved", "not-found"), (failed.Target, failed.Name, failed.ErrorCode));
 
         await app.SaveAsync(books => books.StartSaga($"failed-{release}", new Claim("recorded")));
         await app.Host.SettleAsync(cancellationToken: Cancel);
-        Assert.True(await OutboxOf(instance).RetryAsync(failed.Id, Cancel));
+        Assert.True(await outbox.RetryAsync(failed.Id, Cancel));
         await instance.StartAsync(Cancel);
         await Eventually.HoldsAsync(async () => await WithBooksAsync(books => books.Set<OutboxMessage>().CountAsync(Cancel)) == 0);
         await instance.StopAsync(Cancel);

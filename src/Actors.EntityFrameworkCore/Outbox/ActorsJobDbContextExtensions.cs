@@ -1,0 +1,53 @@
+using Actors;
+using Actors.EntityFrameworkCore;
+using Actors.Jobs;
+
+namespace Microsoft.EntityFrameworkCore;
+
+/// <summary>
+/// Adds jobs to a context, as <c>Add</c> adds rows. <c>SaveChanges</c> commits both together, and a rollback enqueues nothing. Needs
+/// <c>AddActorsOutbox</c> on the services, and <c>AddActors</c> on the model.
+/// </summary>
+public static class ActorsJobDbContextExtensions
+{
+    /// <summary>Enqueues a job when the context is saved. It runs in the <see cref="ActorsContext"/> of this call.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="input">The input. Its type selects the job's class.</param>
+    /// <param name="options">The id, the time and the tags. A delay counts from this call.</param>
+    /// <param name="dropIfEnqueued">Whether the message is dropped if a job has this id and input. Otherwise it is shown as failed.</param>
+    /// <returns>The job's id.</returns>
+    /// <exception cref="ActorsException">The job is invalid or too large, or the silo of this process lacks its class.</exception>
+    /// <example>
+    /// <code>
+    /// db.Enqueue(new Letter(user.Email, "Welcome"));
+    /// await db.SaveChangesAsync();
+    /// </code>
+    /// </example>
+    public static string Enqueue(this DbContext context, object input, JobOptions? options = null, bool dropIfEnqueued = false)
+    {
+        var writer = OutboxWriter.Of(context);
+        var (job, refusal) = JobRequest.Read(input, options, writer.Now);
+        Messages.Require(refusal);
+        LostValues.Refuse(input);
+        var message = Messages.Job(job, hasGeneratedId: options?.Id is null, dropIfEnqueued);
+        writer.CheckAndAdd(context, message);
+
+        // In the retry of an execution strategy, the message has taken the id of the job that it repeats.
+        return message.Key;
+    }
+
+    /// <summary>Cancels a job when the context is saved. If the job has ended by then, nothing happens.</summary>
+    /// <typeparam name="TInput">The type of the job's input.</typeparam>
+    /// <param name="context">The context.</param>
+    /// <param name="id">The job's id.</param>
+    /// <param name="reason">The reason, which is kept with the job. At most 500 characters.</param>
+    /// <exception cref="ActorsException">The id or the reason is invalid, or the silo of this process lacks the job's class.</exception>
+    /// <example>
+    /// <code>
+    /// db.CancelJob&lt;Reminder&gt;(order.Id);
+    /// await db.SaveChangesAsync();
+    /// </code>
+    /// </example>
+    public static void CancelJob<TInput>(this DbContext context, string id, string? reason = null)
+        => OutboxWriter.Of(context).CheckAndAdd(context, Messages.CancelJob(JobAttribute.NameOf(typeof(TInput)), id, reason));
+}
