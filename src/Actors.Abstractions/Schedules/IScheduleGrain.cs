@@ -14,6 +14,10 @@ internal interface IScheduleGrain : IRecordGrain
     [Alias("PutExtended")]
     Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
 
+    /// <summary>The same, for a schedule whose context, tags, job or catching up a silo of 0.5.0 would drop. It lacks this method.</summary>
+    [Alias("PutWithContext")]
+    Task<ScheduleReply> PutWithContextAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
+
     [Alias("Describe")]
     Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken);
 
@@ -95,4 +99,8 @@ public sealed record ListSchedules
     /// <summary>The <see cref="Page{T}.NextCursor"/> of the previous page. Default: null, the first page.</summary>
     [Id(2)]
     public string? Cursor { get; init; }
+
+    /// <summary>Only schedules with this tag. Default: null, any.</summary>
+    [Id(3)]
+    public string? Tag { get; init; }
 }

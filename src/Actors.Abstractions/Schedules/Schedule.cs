@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Sagas;
 
 namespace Actors.Schedules;
@@ -14,6 +16,10 @@ namespace Actors.Schedules;
 [GenerateSerializer, Immutable, Alias("Actors.Schedules.Schedule")]
 public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
 {
+    // Null if there are none. An array would make equal schedules differ.
+    [Id(8)]
+    private readonly ScheduleTags? _tags;
+
     /// <summary>
     /// A cron expression: minute, hour, day of the month, month and day of the week, optionally after the second. Or a macro such as
     /// "@daily". Expressions of other schedulers are stored in this spelling; see <see cref="Dialect"/>. Default: null.
@@ -50,6 +56,31 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     /// <summary>No occurrence is later. Cut to whole seconds. Default: null, it does not end.</summary>
     [Id(7)]
     public DateTimeOffset? EndsAt { get; init; }
+
+    /// <summary>
+    /// Tags to find and purge the schedule by, at most 15 with 1 to 100 characters each. Its jobs and sagas get them too. Default: none.
+    /// </summary>
+    public ImmutableArray<string> Tags
+    {
+        get => _tags?.Values ?? [];
+        init => _tags = value.IsDefaultOrEmpty ? null : new ScheduleTags(value);
+    }
+
+    /// <summary>
+    /// Whether the last 100 occurrences that could not run in time are made up, oldest first. An occurrence then waits for the last run
+    /// instead of being skipped. Default: false, only the latest runs.
+    /// </summary>
+    [Id(9)]
+    public bool CatchUp { get; init; }
+}
+
+/// <summary>The tags of a schedule, compared by their values.</summary>
+[GenerateSerializer, Immutable, Alias("Actors.Schedules.ScheduleTags")]
+internal sealed record ScheduleTags([property: Id(0)] ImmutableArray<string> Values)
+{
+    public bool Equals(ScheduleTags? other) => other is not null && Values.SequenceEqual(other.Values);
+
+    public override int GetHashCode() => Values.Aggregate(0, HashCode.Combine);
 }
 
 /// <summary>How a cron expression is read where schedulers disagree.</summary>
@@ -77,11 +108,11 @@ public enum CronDialect
     Aws = 6,
 }
 
-/// <summary>What a schedule does: it starts a saga, or sends a command to an entity.</summary>
+/// <summary>What a schedule does: it enqueues a job, starts a saga, or sends a command to an entity.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Schedules.ScheduleTarget")]
 public sealed record ScheduleTarget
 {
-    /// <summary>The definition of the saga to start; null for a command.</summary>
+    /// <summary>The definition of the saga to start, or the name of the job; null for a command.</summary>
     [Id(0)]
     public string? Saga { get; init; }
 
@@ -102,6 +133,18 @@ public sealed record ScheduleTarget
     /// </summary>
     [Id(4)]
     public string? Body { get; init; }
+
+    /// <summary>Whether <see cref="Saga"/> names a job.</summary>
+    [Id(5)]
+    public bool IsJob { get; init; }
+
+    /// <summary>Enqueues a job for each occurrence. The job finds the occurrence's time in its context's <c>DueAt</c>.</summary>
+    /// <param name="input">The input of every job. Its type selects the job's class.</param>
+    public static ScheduleTarget Enqueue(object input)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        return new ScheduleTarget { Saga = JobAttribute.NameOf(input.GetType()), Body = ActorsJson.WriteRequest(input), IsJob = true };
+    }
 
     /// <summary>Starts a saga for each occurrence.</summary>
     /// <param name="input">The input of every saga. Default: null, the <see cref="Occurrence"/>.</param>

@@ -41,6 +41,10 @@ public sealed record ScheduleDescription
     /// <summary>Why it may not run when it was meant to, and what to do; null if there is no such sign.</summary>
     [Id(8)]
     public string? Warning { get; init; }
+
+    /// <summary>The context that its runs get; null if it is empty.</summary>
+    [Id(9)]
+    public ActorsContext? Context { get; init; }
 }
 
 /// <summary>What became of an occurrence, or of a request to run now.</summary>
@@ -95,4 +99,7 @@ public enum ScheduleRunStatus
 
     /// <summary>The saga or the command was refused, or the attempts were given up.</summary>
     Failed = 4,
+
+    /// <summary>The schedule catches up, and this run begins when the job or the saga of the last one has ended.</summary>
+    Waiting = 5,
 }

@@ -1,5 +1,6 @@
 using Actors.Entities;
 using Actors.Leases;
+using Actors.Sagas;
 
 namespace Actors.Schedules;
 
@@ -8,6 +9,9 @@ internal static class ScheduleRules
 {
     /// <summary>Leaves room for "schedule:" in a saga's tag.</summary>
     private const int NameLengthMax = 90;
+
+    /// <summary>A run's saga also gets the tag that names the schedule.</summary>
+    private const int TagsMax = SagaRules.TagsMax - 1;
 
     private const int BodyLengthMax = 64 * 1024;
     private const int ReasonLengthMax = 500;
@@ -21,17 +25,28 @@ internal static class ScheduleRules
     internal static Refusal? Validate(ScheduleTarget? target)
     {
         var isCommand = (target?.EntityType ?? target?.EntityId ?? target?.Command) is not null;
-        if (target is null || isCommand == (target.Saga is not null)) return Invalid("A schedule needs either a saga or a command.");
+        if (target is null || isCommand == (target.Saga is not null)) return Invalid("A schedule needs one job, saga or command.");
+        if (target is { IsJob: true } and ({ Saga: null } or { Body: null })) return Invalid("A scheduled job needs a name and an input.");
         if (target.Body?.Length > BodyLengthMax)
         {
             return new Refusal(ActorsErrorCode.TooLarge, $"The input has {target.Body.Length} characters. Use at most {BodyLengthMax}.");
         }
 
-        if (!isCommand) return Names.ValidateType("saga definition", target.Saga);
+        if (!isCommand) return Names.ValidateType(target.IsJob ? "job name" : "saga definition", target.Saga);
         return Names.ValidateType("entity type", target.EntityType)
             ?? Names.Validate("entity id", target.EntityId)
             ?? Names.ValidateType("command", target.Command);
     }
+
+    internal static Refusal? ValidateTags(Schedule schedule)
+    {
+        if (schedule.Tags.Length > TagsMax) return Invalid($"The schedule has {schedule.Tags.Length} tags. Use at most {TagsMax}.");
+        return SagaRules.ValidateTags(schedule.Tags) is { } wrong ? Invalid(wrong.Detail) : null;
+    }
+
+    /// <summary>Whether release 0.5.0 would drop a part of the schedule.</summary>
+    internal static bool IsNewerThanFifthRelease(Schedule schedule, ActorsContext? context)
+        => context is { Count: > 0 } || schedule is { CatchUp: true } or { Tags.IsEmpty: false } or { Target.IsJob: true };
 
     internal static Refusal? Validate(ActOnSchedule action)
     {

@@ -10,7 +10,10 @@ public sealed class ScheduleClient
 
     internal ScheduleClient(GrainCalls calls) => _calls = calls;
 
-    /// <summary>Creates a schedule, or replaces it. A paused one stays paused. A repeat changes nothing.</summary>
+    /// <summary>
+    /// Creates a schedule, or replaces it. A paused one stays paused. A repeat changes nothing. Its runs get the values of the current
+    /// <see cref="ActorsContext"/>, and keep those of earlier calls that this context lacks.
+    /// </summary>
     /// <param name="name">The schedule's name: 1 to 90 characters of a-z, 0-9 and '-', beginning with a letter.</param>
     /// <param name="schedule">What runs, and when.</param>
     /// <param name="cancellationToken">Stops waiting. The schedule may still be stored.</param>
@@ -28,9 +31,15 @@ public sealed class ScheduleClient
 
     /// <summary>Returns one page of schedules, ordered by name.</summary>
     /// <exception cref="ActorsException">The request is invalid, or the service does not respond.</exception>
-    public Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken = default)
-        => _calls.ListAsync(
-            attempt => _calls.Grain<IScheduleIndexGrain>(GrainTypes.ScheduleIndex, "0").ListAsync(request, attempt), cancellationToken);
+    public async Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var index = _calls.Grain<IScheduleIndexGrain>(GrainTypes.ScheduleIndex, "0");
+        var page = await _calls.ListAsync(attempt => index.ListAsync(request, attempt), cancellationToken).ConfigureAwait(false);
+
+        // A silo of 0.5.0 ignores the tag.
+        return request.Tag is { } tag ? page with { Items = page.Items.RemoveAll(found => !found.Schedule.Tags.Contains(tag)) } : page;
+    }
 
     /// <summary>Pauses or resumes a schedule, or runs it now.</summary>
     /// <returns>The schedule after the action.</returns>
@@ -57,7 +66,9 @@ public sealed class ScheduleClient
         var grain = Grain(name);
         return Accept(await _calls.InvokeAsync(SendAsync, repeatable: true, cancellationToken).ConfigureAwait(false));
 
-        Task<ScheduleReply> SendAsync(CancellationToken attempt) => grain.PutAsync(schedule, ifVersion, attempt);
+        Task<ScheduleReply> SendAsync(CancellationToken attempt) => ScheduleRules.IsNewerThanFifthRelease(schedule, ActorsContext.Current)
+            ? grain.PutWithContextAsync(schedule, ifVersion, attempt)
+            : grain.PutAsync(schedule, ifVersion, attempt);
     }
 
     private static ScheduleReply.Done Accept(ScheduleReply reply)

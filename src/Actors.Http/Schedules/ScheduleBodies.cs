@@ -26,6 +26,9 @@ internal static class ScheduleBodies
             schedule.StartsAt,
             schedule.EndsAt,
             schedule.AllowsOverlap,
+            schedule.CatchUp,
+            schedule.Tags,
+            showsContents ? description.Context : null,
             Of(target),
             description.Next,
             [.. description.Runs.Select(run => Of(run, showsContents))],
@@ -45,6 +48,7 @@ internal static class ScheduleBodies
     private static ScheduleTargetBody Of(ScheduleTarget target)
     {
         JsonElement? body = target.Body is { } json ? JsonElement.Parse(json) : null;
+        if (target.IsJob) return new ScheduleTargetBody(Job: new ScheduledJobBody(target.Saga!, body));
         return target.Saga is { } definition
             ? new ScheduleTargetBody(Saga: new ScheduledSagaBody(definition, body))
             : new ScheduleTargetBody(Command: new ScheduledCommandBody(target.EntityType!, target.EntityId!, target.Command!, body));
@@ -75,6 +79,8 @@ internal static class ScheduleBodies
     /// <param name="Dialect">The scheduler that 'cron' was written for. It decides forms that schedulers read differently.</param>
     /// <param name="StartsAt">No occurrence is earlier. A time such as '2027-01-31T12:00:00+01:00'.</param>
     /// <param name="EndsAt">No occurrence is later.</param>
+    /// <param name="CatchUp">Whether the last 100 occurrences that could not run in time are made up, oldest first.</param>
+    /// <param name="Tags">Tags to find and purge it by. Its jobs and sagas get them too.</param>
     internal sealed record PutScheduleBody(
         ScheduleTargetBody To,
         string? Cron = null,
@@ -83,7 +89,9 @@ internal static class ScheduleBodies
         bool AllowsOverlap = false,
         CronDialect? Dialect = null,
         string? StartsAt = null,
-        string? EndsAt = null)
+        string? EndsAt = null,
+        bool CatchUp = false,
+        IReadOnlyList<string>? Tags = null)
     {
         /// <summary>Larger numbers may not fit into a TimeSpan.</summary>
         private const double SecondsMax = 1e11;
@@ -95,13 +103,16 @@ internal static class ScheduleBodies
                 throw Refuse("'intervalSeconds' is out of range. Use 1 second to 3,650 days.");
             }
 
+            if (To is { Job: not null, Saga: not null }) throw Refuse("'to' has both a job and a saga. Remove one of them.");
+
             var target = new ScheduleTarget
             {
-                Saga = To.Saga?.Definition,
+                Saga = To.Job?.Name ?? To.Saga?.Definition,
+                IsJob = To.Job is not null,
                 EntityType = To.Command?.Type,
                 EntityId = To.Command?.Id,
                 Command = To.Command?.Name,
-                Body = (To.Saga?.Input ?? To.Command?.Body)?.GetRawText(),
+                Body = (To.Job?.Input ?? To.Saga?.Input ?? To.Command?.Body)?.GetRawText(),
             };
             var interval = IntervalSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
             return new Schedule(target)
@@ -113,6 +124,8 @@ internal static class ScheduleBodies
                 StartsAt = ReadTime("startsAt", StartsAt),
                 EndsAt = ReadTime("endsAt", EndsAt),
                 AllowsOverlap = AllowsOverlap,
+                CatchUp = CatchUp,
+                Tags = [.. Tags ?? []],
             };
         }
 
@@ -144,6 +157,9 @@ internal static class ScheduleBodies
     /// <param name="StartsAt">No occurrence is earlier.</param>
     /// <param name="EndsAt">No occurrence is later.</param>
     /// <param name="AllowsOverlap">Whether a saga is started although that of the last run has not ended.</param>
+    /// <param name="CatchUp">Whether occurrences that could not run in time are made up.</param>
+    /// <param name="Tags">Its tags, which its jobs and sagas get too.</param>
+    /// <param name="Context">The context of its runs. Only with the right to read the schedule.</param>
     /// <param name="To">What each occurrence does.</param>
     /// <param name="Next">The next five occurrences.</param>
     /// <param name="Runs">The last 20 runs, the newest first.</param>
@@ -161,6 +177,9 @@ internal static class ScheduleBodies
         DateTimeOffset? StartsAt,
         DateTimeOffset? EndsAt,
         bool AllowsOverlap,
+        bool CatchUp,
+        IReadOnlyList<string> Tags,
+        IReadOnlyDictionary<string, string>? Context,
         ScheduleTargetBody To,
         IReadOnlyList<DateTimeOffset> Next,
         IReadOnlyList<ScheduleRunBody> Runs,
@@ -169,7 +188,14 @@ internal static class ScheduleBodies
     /// <summary>What a schedule does: one of these members.</summary>
     /// <param name="Saga">Starts a saga, with the id of the run.</param>
     /// <param name="Command">Sends a command to an entity.</param>
-    internal sealed record ScheduleTargetBody(ScheduledSagaBody? Saga = null, ScheduledCommandBody? Command = null);
+    /// <param name="Job">Enqueues a job, with the id of the run.</param>
+    internal sealed record ScheduleTargetBody(
+        ScheduledSagaBody? Saga = null, ScheduledCommandBody? Command = null, ScheduledJobBody? Job = null);
+
+    /// <summary>The job that a schedule enqueues.</summary>
+    /// <param name="Name">The job's name.</param>
+    /// <param name="Input">The input of every job. A request must have it.</param>
+    internal sealed record ScheduledJobBody(string Name, JsonElement? Input = null);
 
     /// <summary>The saga that a schedule starts.</summary>
     /// <param name="Definition">The saga definition.</param>

@@ -20,7 +20,7 @@ internal static class ScheduleEndpoints
         schedules.MapGet("/{name}", DescribeAsync).WithName("DescribeSchedule")
             .WithSummary("Returns a schedule with its next and last runs.").ProducesProblems(ActorsErrorCode.NotFound);
         schedules.MapPut("/{name}", PutAsync).WithName("PutSchedule")
-            .WithSummary("Creates or replaces a schedule, which starts a saga or sends a command at fixed times.")
+            .WithSummary("Creates or replaces a schedule, which enqueues a job, starts a saga or sends a command at fixed times.")
             .Produces<ScheduleBody>(StatusCodes.Status201Created)
             .ProducesProblems(
                 InvalidSchedule, UnknownEntityType, UnknownSagaDefinition, UnknownCommand, InvalidCommand, PreconditionFailed);
@@ -32,9 +32,10 @@ internal static class ScheduleEndpoints
             .ProducesProblems(PreconditionFailed);
     }
 
-    private static async Task<Ok<ListBody<ScheduleBody>>> ListAsync(HttpContext http, ActorsClient actors, string? prefix, Page page)
+    private static async Task<Ok<ListBody<ScheduleBody>>> ListAsync(
+        HttpContext http, ActorsClient actors, string? prefix, string? tag, Page page)
     {
-        var request = new ListSchedules { Prefix = prefix ?? "", Limit = page.Limit, Cursor = page.Cursor };
+        var request = new ListSchedules { Prefix = prefix ?? "", Tag = tag, Limit = page.Limit, Cursor = page.Cursor };
         var found = await actors.Schedules.ListAsync(request, http.RequestAborted).ConfigureAwait(false);
         return TypedResults.Ok(new ListBody<ScheduleBody>([.. found.Items.Select(schedule => Show(http, schedule))], found.NextCursor));
     }

@@ -27,12 +27,16 @@ internal sealed class DeclaredScheduleValidator(
     {
         var refusal = ScheduleRules.ValidateName(name)
             ?? ScheduleRules.Validate(schedule.Target)
+            ?? ScheduleRules.ValidateTags(schedule)
             ?? Timetable.Validate(Timetable.Normalize(schedule));
         if (refusal is not null) return refusal.Detail;
         if (schedule.Target.EntityType is { } type) return IsRegistered(type) ? null : $"Add the entity type '{type}' with AddEntity.";
 
+        var saga = sagas.Newest(schedule.Target.Saga!);
+        if (saga is null && schedule.Target.IsJob) return $"Add the class of the job '{schedule.Target.Saga}' with AddJob.";
+
         // A definition in JSON is in the store, so it is checked when the schedule is stored.
-        if (sagas.Newest(schedule.Target.Saga!) is not { } saga) return null;
+        if (saga is null) return null;
         return ScheduleTargets.ReadInput(saga, name, schedule.Target, time.GetUtcNow()).Refusal?.Detail;
     }
 

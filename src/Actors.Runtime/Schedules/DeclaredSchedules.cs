@@ -41,6 +41,8 @@ internal sealed partial class DeclaredSchedules(
 
     private async Task StoreAsync(DeclaredSchedule schedule, CancellationToken stopping)
     {
+        // A registered schedule belongs to no request, whatever context the code has that starts the host.
+        ActorsContext.Empty.Enter();
         try
         {
             var stored = await actors.Schedules.PutAsync(schedule.Name, schedule.Schedule, stopping).ConfigureAwait(false);

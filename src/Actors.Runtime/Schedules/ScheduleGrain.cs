@@ -25,20 +25,24 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
     public async Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
     {
         var timed = Timetable.Normalize(schedule, Cell.Image.State?.Schedule);
-        var wrong = Timetable.Validate(timed);
+        var wrong = Timetable.Validate(timed) ?? ScheduleRules.ValidateTags(timed);
         if (wrong is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
         var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
         if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
 
         var stored = Cell.Image.State?.Schedule.Target;
         var isSame = stored is not null && await targets.IsSameAsync(Name, stored, target, Cell.Now.Utc, cancellationToken);
+        var caller = ActorsContext.Current;
         var outcome = await Cell.ExecuteAsync(
-            (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null));
+            (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null, caller));
         Report(outcome);
         return await ReplyAsync(outcome);
     }
 
     public Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
+        => PutAsync(schedule, ifVersion, cancellationToken);
+
+    public Task<ScheduleReply> PutWithContextAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
         => PutAsync(schedule, ifVersion, cancellationToken);
 
     public Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken) => ReplyAsync(new ScheduleOutcome());
@@ -88,6 +92,9 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
     {
         // A run that an operator has requested stays pending, and its row stays due.
         if (Cell.Now.IsPaused) return;
+
+        // The events of a run are the schedule's own, also if an operator has asked for the run.
+        (Cell.Image.State?.Context ?? ActorsContext.Empty).Enter();
         try
         {
             var ended = await FindEndedAsync();
@@ -123,7 +130,7 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
         }
     }
 
-    /// <summary>Returns the last saga if it has ended. That stays true, so a later decision can rest on it.</summary>
+    /// <summary>Returns the last saga if it has ended. Only an operator's retry of a failed job makes that untrue again.</summary>
     private async Task<ScheduledSaga?> FindEndedAsync()
     {
         if (Cell.Image.State is not { Pending: null, Schedule.AllowsOverlap: false, LastSaga: { } last }) return null;

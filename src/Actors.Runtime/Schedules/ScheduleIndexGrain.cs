@@ -1,5 +1,6 @@
 using Actors.Hosting;
 using Actors.Records;
+using Actors.Sagas;
 using Actors.Storage;
 using Orleans.Concurrency;
 
@@ -11,7 +12,12 @@ internal sealed class ScheduleIndexGrain(StoreListings store) : WorkerGrain, ISc
 {
     public Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken)
     {
-        var query = new RecordQuery { Kind = GrainTypes.Schedule, KeyPrefix = request.Prefix, Limit = request.Limit };
+        if (request.Tag is { } tag && SagaRules.ValidateTags([tag]) is { } wrong)
+        {
+            return Task.FromResult(new Page<ScheduleDescription>([], Refusal: wrong));
+        }
+
+        var query = new RecordQuery { Kind = GrainTypes.Schedule, KeyPrefix = request.Prefix, Tag = request.Tag, Limit = request.Limit };
         return RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
     }
 

@@ -12,9 +12,13 @@ internal static class ScheduleMachine
     internal static readonly TimeSpan RetryMax = TimeSpan.FromHours(23);
 
     private const int RunsMax = 20;
+    private const int CatchUpMax = 100;
     private const int DetailLengthMax = 500;
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(3650);
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
+
+    private static readonly Refusal ContextTooLarge = ScheduleRules.Invalid(
+        "With the values of this call, the schedule's context would be too large. To remove values, delete the schedule and set it again.");
 
     /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
     /// <param name="image">The record.</param>
@@ -22,17 +26,25 @@ internal static class ScheduleMachine
     /// <param name="ifVersion">The version that it must have.</param>
     /// <param name="now">The current time.</param>
     /// <param name="sameTarget">A target that is known to be the new one in the form of another build.</param>
+    /// <param name="caller">The caller's context.</param>
     internal static Decision<ScheduleState, ScheduleOutcome> Put(
-        RecordImage<ScheduleState> image, Schedule schedule, long? ifVersion, Moment now, ScheduleTarget? sameTarget = null)
+        RecordImage<ScheduleState> image,
+        Schedule schedule,
+        long? ifVersion,
+        Moment now,
+        ScheduleTarget? sameTarget = null,
+        ActorsContext? caller = null)
     {
         var stored = image.State;
-        if (stored?.Schedule == schedule) return Keep();
+        if (Merge(stored?.Context, caller) is not { } context) return Refuse(ContextTooLarge);
+        if (stored?.Schedule == schedule && stored.Context.Equals(context)) return Keep();
         if (ifVersion is { } expected && expected != (stored?.Revision ?? 0)) return RefuseVersion(stored?.Revision ?? 0, expected);
 
-        var next = new ScheduleState { Schedule = schedule, Start = now.Utc, Revision = image.VersionAfter() };
+        var metadata = Metadata.Of(trace: null, context);
+        var next = new ScheduleState { Schedule = schedule, Start = now.Utc, Revision = image.VersionAfter(), Metadata = metadata };
         if (stored is null) return Write(Continue(next, now.Utc), now, [Audit("schedule-created")], new ScheduleOutcome { Created = true });
 
-        next = stored with { Schedule = schedule, Revision = next.Revision };
+        next = stored with { Schedule = schedule, Revision = next.Revision, Metadata = metadata };
         if (!HaveSameTimes(stored.Schedule, schedule)) next = ChangeTimes(next, CatchUp(stored, now.Utc), now.Utc);
         var keepsTarget = stored.Schedule.Target == schedule.Target || stored.Schedule.Target == sameTarget;
         if (next.Pending is null || keepsTarget) return Write(next, now, [Audit("schedule-changed")]);
@@ -66,11 +78,11 @@ internal static class ScheduleMachine
         if (!pauses) return Write(Continue(next, now.Utc), now, [Audit("schedule-resumed", action.Reason)]);
 
         var missed = CatchUp(state, now.Utc).Missed + (state.NextAt <= now.Utc ? 1 : 0);
-        var paused = next with { Reason = action.Reason, NextAt = null, NextLocal = null, Missed = missed };
+        var paused = WithoutWaitingRun(next) with { Reason = action.Reason, NextAt = null, NextLocal = null, Missed = missed };
         return Write(paused, now, [Audit("schedule-paused", action.Reason)]);
     }
 
-    /// <summary>Handles a due row: decides a run for the last due occurrence, gives up an old run, or corrects the due time.</summary>
+    /// <summary>Handles a due row: decides a run for a due occurrence, gives up an old run, or corrects the due time.</summary>
     /// <param name="image">The record.</param>
     /// <param name="name">The schedule's name.</param>
     /// <param name="ended">A saga that is known to have ended.</param>
@@ -89,12 +101,13 @@ internal static class ScheduleMachine
         }
 
         if (Timetable.Read(state.Schedule, state.Start, out var refusal) is not { } timetable) return Wait(state, name, refusal!, now);
-        var due = CatchUp(state, now.Utc);
+        var due = CatchUp(state, now.Utc, kept: state.Schedule.CatchUp ? CatchUpMax : 1);
         var (dueAt, missed) = (due.NextAt!.Value, due.Missed);
         var run = NewRun(state, IdOf(name, dueAt), dueAt) with { Missed = missed };
         ImmutableArray<RecordEvent> events = missed > 0 ? [EventOf("schedule-runs-missed", run)] : [];
         var advanced = state.MoveTo(timetable.After(dueAt, due.NextLocal), timetable) with { Missed = 0 };
         if (FindOverlap(state, ended) is not { } busy) return Begin(advanced, run, now, events) with { Due = DueChange.Keep };
+        if (state.Schedule.CatchUp) return WaitForSaga(due, WithRefusal(run with { Status = ScheduleRunStatus.Waiting }, busy));
 
         var skipped = WithRefusal(run with { Status = ScheduleRunStatus.Skipped }, busy);
         var outcome = new ScheduleOutcome { Ended = skipped };
@@ -124,15 +137,38 @@ internal static class ScheduleMachine
         => string.Create(CultureInfo.InvariantCulture, $"{name}-{dueAt.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}");
 
     private static bool HaveSameTimes(Schedule one, Schedule other)
-        => one == other with { Target = one.Target, AllowsOverlap = one.AllowsOverlap };
+        => one == other with { Target = one.Target, AllowsOverlap = one.AllowsOverlap, Tags = one.Tags, CatchUp = one.CatchUp };
 
-    /// <summary>Moves on to the last occurrence that is due, and counts those before it.</summary>
-    private static ScheduleState CatchUp(ScheduleState state, DateTimeOffset now)
+    /// <summary>Keeps the values that the caller lacks, so that an operator's edit keeps the tenant. Null if that is too large.</summary>
+    private static ActorsContext? Merge(ActorsContext? stored, ActorsContext? caller)
+    {
+        try
+        {
+            return (caller ?? ActorsContext.Empty).Aggregate(stored ?? ActorsContext.Empty, (all, entry) => all.With(entry.Key, entry.Value));
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The occurrence stays due, and is shown as a run that waits until it can be decided.</summary>
+    private static Decision<ScheduleState, ScheduleOutcome> WaitForSaga(ScheduleState state, ScheduleRun run)
+    {
+        var waits = (state.Waits ?? 0) + 1;
+        return Decide.Write(Add(state, run) with { Waits = waits }, new ScheduleOutcome(), due: DueChange.In(Retries.After(waits)));
+    }
+
+    private static ScheduleState WithoutWaitingRun(ScheduleState state)
+        => state with { Runs = state.Runs.RemoveAll(run => run.Status == ScheduleRunStatus.Waiting), Waits = null };
+
+    /// <summary>Moves on to the last occurrences that are due, and counts those before them.</summary>
+    private static ScheduleState CatchUp(ScheduleState state, DateTimeOffset now, int kept = 1)
     {
         if (!(state.NextAt <= now) || Timetable.Read(state.Schedule, state.Start, out _) is not { } timetable) return state;
-        var (last, missed) = timetable.CatchUp(state.NextAt.Value, now, state.NextLocal);
+        var (next, missed) = timetable.CatchUp(state.NextAt.Value, now, state.NextLocal, kept);
         if (missed == 0) return state;
-        return state.MoveTo(last, timetable) with { Missed = Math.Min(state.Missed + missed, Timetable.MissedMax) };
+        return state.MoveTo(next, timetable) with { Missed = Math.Min(state.Missed + missed, Timetable.MissedMax) };
     }
 
     /// <summary>What is already due by the former times still runs, or is counted.</summary>
@@ -179,9 +215,11 @@ internal static class ScheduleMachine
     private static Refusal? FindOverlap(ScheduleState state, ScheduledSaga? ended)
     {
         if (state.Schedule.AllowsOverlap || state.LastSaga is not { } last || last == ended) return null;
+
+        var noun = state.Schedule.Target.IsJob ? "job" : "saga";
         return new Refusal(
             ActorsErrorCode.ScheduleBusy,
-            $"The saga '{last.Definition}/{last.Id}' of an earlier run has not ended. Let it end, or allow the schedule to overlap.");
+            $"The {noun} '{last.Definition}/{last.Id}' of an earlier run has not ended. Let it end, or allow the schedule to overlap.");
     }
 
     private static ScheduleRun NewRun(ScheduleState state, string id, DateTimeOffset dueAt)
@@ -199,7 +237,8 @@ internal static class ScheduleMachine
         return Write(next, now, events, Send(next));
     }
 
-    private static ScheduleOutcome Send(ScheduleState state) => new() { Sends = new RunToSend(state.Runs[0], state.Schedule.Target) };
+    private static ScheduleOutcome Send(ScheduleState state)
+        => new() { Sends = new RunToSend(state.Runs[0], state.Schedule.Target, state.Schedule.Tags, state.Context) };
 
     private static Decision<ScheduleState, ScheduleOutcome> GiveUp(ScheduleState state, string why, Moment now)
     {
@@ -215,7 +254,10 @@ internal static class ScheduleMachine
     }
 
     private static ScheduleState Add(ScheduleState state, ScheduleRun run)
-        => state with { Runs = [run, .. state.Runs.Where(other => other.Id != run.Id).Take(RunsMax - 1)] };
+    {
+        var decided = WithoutWaitingRun(state);
+        return decided with { Runs = [run, .. decided.Runs.Where(other => other.Id != run.Id).Take(RunsMax - 1)] };
+    }
 
     private static ScheduleRun WithRefusal(ScheduleRun run, Refusal refusal)
         => run with { Code = refusal.Reason ?? WireNames.Of(refusal.Code), Detail = FailureText.Shorten(refusal.Detail, DetailLengthMax) };
@@ -257,7 +299,7 @@ internal sealed record ScheduleOutcome
 }
 
 /// <summary>A pending run, with the target that it was decided for.</summary>
-internal sealed record RunToSend(ScheduleRun Run, ScheduleTarget Target);
+internal sealed record RunToSend(ScheduleRun Run, ScheduleTarget Target, ImmutableArray<string> Tags, ActorsContext Context);
 
 /// <summary>The result of one attempt of a run.</summary>
 /// <param name="Refusal">What went wrong; null if it has succeeded.</param>

@@ -16,14 +16,21 @@ internal sealed record ScheduleState
     internal static RecordType<ScheduleState> Type { get; } = new()
     {
         Facets = Facets,
-        LatestFormat = 3,
+        LatestFormat = 5,
         Upgrade = (state, _, _) => LegacySchedules.Upgrade(state),
         FindBreach = ScheduleInvariants.FindBreach,
     };
 
-    /// <summary>Keeps release 0.3.0 from reading times that it would get wrong. It must be the first member of the row.</summary>
+    /// <summary>Keeps releases 0.3.0 and 0.5.0 from reading what they would get wrong. It must be the first member of the row.</summary>
     [JsonPropertyOrder(-1)]
-    public int? Format => Timetable.IsNewerThanThirdRelease(Schedule) ? 3 : null;
+    public int? Format
+    {
+        get
+        {
+            if (ScheduleRules.IsNewerThanFifthRelease(Schedule, Context)) return 5;
+            return Timetable.IsNewerThanThirdRelease(Schedule) ? 3 : null;
+        }
+    }
 
     public required Schedule Schedule { get; init; }
 
@@ -56,15 +63,25 @@ internal sealed record ScheduleState
     /// <summary>The saga of the last run that has started one, or may have. It outlasts the runs that were skipped because of it.</summary>
     public ScheduledSaga? LastSaga { get; init; }
 
+    /// <summary>How often the waiting run has found that the last saga has not ended; null if no run waits.</summary>
+    public int? Waits { get; init; }
+
+    /// <summary>The context of its runs. It has no trace, because one trace would then grow for as long as the schedule exists.</summary>
+    public Metadata? Metadata { get; init; }
+
+    internal ActorsContext Context => Metadata?.Context ?? ActorsContext.Empty;
+
     /// <summary>When there is something to do. An occurrence waits for the pending run.</summary>
     internal DateTimeOffset? DueAt => Pending?.AttemptAt ?? NextAt;
 
-    internal static Facets Facets(ScheduleState state) => state switch
+    private string Status => this switch
     {
-        { IsPaused: true, Pending: null } => new Facets("paused", []),
-        { Runs: [{ Code: not null }, ..] } => new Facets(Failing, []),
-        _ => new Facets("active", []),
+        { IsPaused: true, Pending: null } => "paused",
+        { Runs: [{ Code: not null }, ..] } => Failing,
+        _ => "active",
     };
+
+    internal static Facets Facets(ScheduleState state) => new(state.Status, [.. state.Schedule.Tags.Distinct()]);
 
     /// <summary>Makes an occurrence the next one.</summary>
     internal ScheduleState MoveTo(DateTimeOffset? next, Timetable timetable)
@@ -82,6 +99,7 @@ internal sealed record ScheduleState
             Next = [.. Occurrences(timetable).Take(NextShown)],
             Runs = [.. Runs],
             Version = Revision,
+            Context = Metadata?.Context,
             Meaning = timetable?.Meaning,
             Warning = timetable is null ? refusal!.Detail : FindWarning(timetable),
         };

@@ -1,6 +1,7 @@
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Erasure;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
@@ -9,7 +10,7 @@ using Actors.Security;
 namespace Actors.Schedules;
 
 /// <summary>Checks what a schedule is to do, and does it. Every call can be repeated.</summary>
-internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas)
+internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas, ILocalTargets local)
 {
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
     internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(
@@ -23,6 +24,7 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
             return (target with { Body = commands.MarkSecrets(type, command, body) }, null);
         }
 
+        if (target.IsJob && local.CheckJob(target.Saga!, name, input: null) is { } unknown) return (target, unknown);
         if (await sagas.NewestAsync(target.Saga!, cancellationToken) is not { } saga) return (target, sagas.RefuseUnknown(target.Saga!));
         return ReadInput(saga, name, target, now);
     }
@@ -41,6 +43,7 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
     internal async Task<AttemptResult> SendAsync(string name, RunToSend send, CancellationToken cancellationToken)
     {
         new CalledBy($"{GrainTypes.Schedule}/{name}").Enter();
+        send.Context.Enter();
         var sending = send.Target.Saga is null ? ExecuteAsync(send, cancellationToken) : StartAsync(name, send, cancellationToken);
         return await sending switch
         {
@@ -52,11 +55,11 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
         };
     }
 
-    /// <summary>Whether a saga has ended, or does not exist.</summary>
+    /// <summary>Whether a saga has ended, or does not exist. A job that has failed counts too, or it would stop all later runs.</summary>
     internal async Task<bool> HasEndedAsync(ScheduledSaga saga, CancellationToken cancellationToken)
     {
         var reply = await Saga(saga.Definition, saga.Id).DescribeAsync(cancellationToken);
-        return reply is not SagaReply.Done { Saga.IsFinal: false };
+        return reply is not SagaReply.Done { Saga: { IsFinal: false, JobStatus: not JobStatus.Failed } };
     }
 
     /// <summary>Whether a stored target is a new one as another build has written it.</summary>
@@ -82,8 +85,14 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
     /// <summary>Returns null if the saga was started.</summary>
     private async Task<CommandOutcome.Refused?> StartAsync(string name, RunToSend send, CancellationToken cancellationToken)
     {
-        var (run, target) = send;
-        var start = new StartSaga { Input = InputOf(name, target, run.DueAt), Tags = [$"schedule:{name}"] };
+        var (run, target) = (send.Run, send.Target);
+        var start = new StartSaga
+        {
+            Input = InputOf(name, target, run.DueAt),
+            Tags = [.. send.Tags.Prepend($"schedule:{name}").Distinct()],
+            DueAt = run.DueAt,
+            IsJob = target.IsJob,
+        };
         var reply = await Saga(target.Saga!, run.Id).StartAsync(start, cancellationToken);
         return reply is SagaReply.Refused refused ? CommandOutcome.Of(refused.Refusal) : null;
     }
@@ -91,7 +100,7 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
     /// <summary>Returns null if the command was applied.</summary>
     private async Task<CommandOutcome.Refused?> ExecuteAsync(RunToSend send, CancellationToken cancellationToken)
     {
-        var (run, target) = send;
+        var (run, target) = (send.Run, send.Target);
         var kind = EntityAttribute.KindOf(target.EntityType!);
         var entity = grains.GetRecordGrain<ICommandGrain>(kind, target.EntityId!);
         var reply = await entity.ExecuteAsync(DurableCommand.ForRun(target.Command!, target.Body!, run.Id), cancellationToken);

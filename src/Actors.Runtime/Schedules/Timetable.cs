@@ -116,20 +116,26 @@ internal sealed class Timetable
     /// <summary>The local time of an occurrence in a time zone; null without one.</summary>
     internal DateTime? LocalOf(DateTimeOffset? time) => time is { } at && _schedule.TimeZone is not null ? _cron?.Zone.LocalAt(at) : null;
 
-    /// <summary>Returns the last occurrence that is due, and how many before it were missed.</summary>
+    /// <summary>Returns the first of the last occurrences that are due, and how many before it were missed.</summary>
     /// <param name="first">The first occurrence that has not run. It is due.</param>
     /// <param name="now">The current time.</param>
     /// <param name="local">The <see cref="LocalOf"/> the first occurrence.</param>
-    internal (DateTimeOffset Last, int Missed) CatchUp(DateTimeOffset first, DateTimeOffset now, DateTime? local = null)
+    /// <param name="kept">How many occurrences still run. Only the last one does if the missed ones are too many to count.</param>
+    internal (DateTimeOffset Next, int Missed) CatchUp(DateTimeOffset first, DateTimeOffset now, DateTime? local = null, int kept = 1)
     {
         var (last, missed) = (first, 0);
+        var due = new Queue<DateTimeOffset>([first]);
         while (After(last, local) is { } next && next <= now)
         {
             last = next;
+            due.Enqueue(next);
+            if (due.Count <= kept) continue;
+
+            due.Dequeue();
             if (++missed == MissedMax) return (FindLast(last, now), missed);
         }
 
-        return (last, missed);
+        return (due.Peek(), missed);
     }
 
     private static string? NormalizeZone(string? name)

@@ -12,7 +12,7 @@ import { html } from '../lib/ui.js';
  * @typedef {object} Run
  * @property {string} id
  * @property {string} dueAt
- * @property {'pending' | 'done' | 'skipped' | 'failed'} status
+ * @property {'pending' | 'done' | 'skipped' | 'failed' | 'waiting'} status
  * @property {string} [saga]
  * @property {number} missed
  * @property {string} [code]
@@ -31,13 +31,15 @@ import { html } from '../lib/ui.js';
  * @property {string} [cron]
  * @property {string} [timeZone]
  * @property {number} [intervalSeconds]
- * @property {{ saga?: { definition: string }, command?: { type: string, id: string, name: string } }} to
+ * @property {boolean} [catchUp]
+ * @property {string[]} [tags]
+ * @property {{ job?: { name: string }, saga?: { definition: string }, command?: { type: string, id: string, name: string } }} to
  * @property {string[]} next
  * @property {Run[]} runs
  */
 
-const runIcons = { pending: 'waiting', done: 'done', skipped: 'stopped', failed: 'attention' };
-const problems = { pending: 'retrying', done: 'active', skipped: 'last run skipped', failed: 'last run failed' };
+const runIcons = { pending: 'waiting', done: 'done', skipped: 'stopped', failed: 'attention', waiting: 'waiting' };
+const problems = { pending: 'retrying', done: 'active', skipped: 'last run skipped', failed: 'last run failed', waiting: 'behind' };
 
 /**
  * Returns a schedule's icon and text.
@@ -60,9 +62,10 @@ export function timesOf({ cron, timeZone = 'UTC', intervalSeconds = 0 }) {
 }
 
 /** @param {ScheduleBody} schedule */
-const targetOf = ({ to: { saga, command } }) => saga
-  ? `starts ${saga.definition}`
-  : `sends ${command?.name} to ${command?.type} ${command?.id}`;
+function targetOf({ to: { job, saga, command } }) {
+  if (job) return `enqueues ${job.name}`;
+  return saga ? `starts ${saga.definition}` : `sends ${command?.name} to ${command?.type} ${command?.id}`;
+}
 
 /**
  * A schedule with its next and last runs.
@@ -79,6 +82,7 @@ export function Schedule({ name }) {
   return html`
     <${DetailsHeader} kind="Schedule" name=${name} status=${sentence}><${Actions} schedule=${schedule} path=${path} /><//>
     ${schedule.warning && html`<p class="problem" role="alert">${schedule.warning}</p>`}
+    ${!!schedule.tags?.length && html`<p class="soft">Tags: ${schedule.tags.join(', ')}</p>`}
     ${schedule.meaning && html`<${When} schedule=${schedule} />`}
     ${schedule.next.length > 0 && html`<section class="block"><h2>Next runs</h2>
       <ul class="recent">${schedule.next.map(at => html`<li key=${at}><${Time} at=${at} /></li>`)}</ul></section>`}
@@ -90,12 +94,13 @@ export function Schedule({ name }) {
 }
 
 /** @param {{ schedule: ScheduleBody }} props */
-function When({ schedule: { meaning, startsAt, endsAt } }) {
+function When({ schedule: { meaning, startsAt, endsAt, catchUp } }) {
   return html`<section class="block"><h2>When</h2>
     <ul class="recent">
       <li>${meaning}</li>
       ${startsAt && html`<li>Start: <${Time} at=${startsAt} /></li>`}
       ${endsAt && html`<li>End: <${Time} at=${endsAt} /></li>`}
+      ${catchUp && html`<li>Missed occurrences are made up.</li>`}
     </ul></section>`;
 }
 
