@@ -29,6 +29,8 @@ internal static class Root
             root.Add(command);
         }
 
+        var tags = PurgeVerbs.Tags;
+        root.Add(new Command(tags.Name, tags.Description) { VerbCommand.Create(global, tags, tags.Verbs[0]) });
         root.Add(EventCommand.Create(global));
         root.Add(OutboxCommand.Create(global));
         root.Add(StoreCommand.Create(global));

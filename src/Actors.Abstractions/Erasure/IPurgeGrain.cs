@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Actors.Records;
 using Actors.Sagas;
 
@@ -10,9 +11,13 @@ internal interface IPurgeGrain : IRecordGrain
     /// <summary>Begins the purge unless it has begun, and waits a moment for its end.</summary>
     [Alias("Purge")]
     Task<PurgeReply> PurgeAsync(PurgeRequest request, CancellationToken cancellationToken);
+
+    /// <summary>The same for a request with a tag, which a silo of 0.5.0 would drop. It lacks this method.</summary>
+    [Alias("StopAndPurge")]
+    Task<PurgeReply> StopAndPurgeAsync(PurgeRequest request, CancellationToken cancellationToken);
 }
 
-/// <summary>What to purge: one record, or the sagas of a filter.</summary>
+/// <summary>What to purge: one record, the sagas of a filter, or all that has a tag.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Erasure.PurgeRequest")]
 internal sealed record PurgeRequest
 {
@@ -27,6 +32,10 @@ internal sealed record PurgeRequest
 
     [Id(2)]
     public string? Reason { get; init; }
+
+    /// <summary>Left out if it is null, because the key of a purge is a hash of this record's JSON.</summary>
+    [Id(3), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Tag { get; init; }
 }
 
 /// <summary>The record of an entity or a saga.</summary>

@@ -15,8 +15,21 @@ internal static class PurgeRules
     internal static Refusal? Validate(PurgeRequest request)
     {
         var wrongReason = request.Reason is null ? null : LeaseRules.ValidateText("reason", request.Reason, 0, SagaRules.ReasonLengthMax);
+        if (request.Tag is { } tag) return wrongReason ?? ValidateTag(tag);
         return wrongReason ?? (request.Sagas is { } filter ? Validate(filter) : null);
     }
+
+    private static Refusal? ValidateTag(string tag)
+    {
+        if (string.IsNullOrWhiteSpace(tag)) return Invalid("The tag is empty. Nothing was changed. Name a tag such as 'tenant:acme'.");
+
+        // Such a tag says what state a record is in, so the records of all tenants have it.
+        var isOurs = tag == "$purged" || tag.StartsWith("actors:", StringComparison.Ordinal);
+        if (isOurs) return Invalid($"Actors itself sets the tag '{tag}'. Nothing was changed. Name a tag of your own.");
+        return SagaRules.ValidateTags([tag]);
+    }
+
+    private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);
 
     private static Refusal? Validate(ListSagas filter)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using static Actors.Cli.Nouns.Place;
 
 namespace Actors.Cli.Nouns;
@@ -23,4 +24,19 @@ internal static class PurgeVerbs
         new Part(Query, "status", "Only sagas with this status.") { Words = ["completed", "compensated", "terminated"] },
         new Part(Query, "before", "Only sagas that were started before this time, such as 2026-12-21T08:00:00Z.", "startedBefore"),
         Reason);
+
+    /// <summary>Tags cannot be listed, so this noun is not in the catalog.</summary>
+    internal static Noun Tags { get; } = new(
+        "tag",
+        "Tags: all that belongs to a tenant or a customer.",
+        Keys: [],
+        Columns: "purged unfinished",
+        new Verb("purge", "Stops and erases all schedules, jobs, sagas and entities with a tag.", "POST /tags/{TAG}/purge", Reason)
+        {
+            FindFailure = FindLeft,
+        });
+
+    private static string? FindLeft(JsonNode result) => result["unfinished"]?.GetValue<long>() is > 0 and { } left
+        ? $"Records that still have the tag: {left}. Find the work with 'actors saga list --tag', let it end, and purge again."
+        : null;
 }

@@ -83,6 +83,28 @@ public static class PurgeExtensions
         return RunAsync(sagas.Calls, new PurgeRequest { Sagas = conditions }, options, cancellationToken);
     }
 
+    /// <summary>
+    /// Removes all that has a tag: deletes the schedules, cancels and purges the jobs and sagas, and then purges the entities. It waits up
+    /// to 10 s for work to end, and terminates nothing. All is gone only if <see cref="PurgeResult.Unfinished"/> is 0.
+    /// </summary>
+    /// <param name="actors">The client.</param>
+    /// <param name="tag">The tag, such as "tenant:acme".</param>
+    /// <param name="options">The reason and the request id. To purge what was left, call again with another request id.</param>
+    /// <param name="cancellationToken">Stops waiting. A purge that has begun continues.</param>
+    /// <exception cref="ActorsException">The tag is empty or invalid, or the call failed.</exception>
+    /// <example>
+    /// <code>
+    /// PurgeResult result = await actors.StopAndPurgeAsync("tenant:acme");
+    /// </code>
+    /// </example>
+    public static Task<PurgeResult> StopAndPurgeAsync(
+        this ActorsClient actors, string tag, PurgeOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(actors);
+        ArgumentNullException.ThrowIfNull(tag);
+        return RunAsync(actors.Entities.Calls, new PurgeRequest { Tag = tag }, options, cancellationToken);
+    }
+
     private static async Task<PurgeResult> RunAsync(
         GrainCalls calls, PurgeRequest what, PurgeOptions? options, CancellationToken cancellationToken)
     {
@@ -99,6 +121,9 @@ public static class PurgeExtensions
         }
 
         Task<PurgeReply> CallAsync(CancellationToken attempt)
-            => calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key).PurgeAsync(request, attempt);
+        {
+            var purge = calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key);
+            return request.Tag is null ? purge.PurgeAsync(request, attempt) : purge.StopAndPurgeAsync(request, attempt);
+        }
     }
 }

@@ -22,7 +22,14 @@ internal static class PurgeEndpoints
         v1.MapPost("/sagas/purge", PurgeSagasAsync).WithName("PurgeSagas").WithTags("Sagas")
             .WithSummary("Purges all sagas that have ended and match the filters of the list. It needs at least one besides the status.")
             .ProducesProblems(UnknownSagaDefinition, SagaNotEnded);
+        v1.MapPost("/tags/{tag}/purge", PurgeTagAsync).WithName("PurgeTag").WithTags("Sagas")
+            .WithSummary("Deletes the schedules with a tag, cancels and purges its jobs and sagas, and then purges its entities.")
+            .ProducesProblems(StoreChangeRefused);
     }
+
+    private static Task<Ok<PurgedBody>> PurgeTagAsync(
+        ActorsClient actors, string tag, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
+        => AnswerAsync(actors.StopAndPurgeAsync(tag, OptionsOf(key, body), cancellationToken));
 
     private static Task<Ok<PurgedBody>> PurgeEntityAsync(
         ActorsClient actors, string type, string id, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
@@ -54,8 +61,8 @@ internal static class PurgeEndpoints
     /// <param name="Reason">Why. It is kept in the audit event, so it must have no personal data.</param>
     internal sealed record PurgeBody(string? Reason = null);
 
-    /// <summary>The result of a purge, which is complete.</summary>
-    /// <param name="Purged">The number of entities or sagas that existed.</param>
-    /// <param name="Unfinished">The number of sagas that match, but were left as they are because they have not ended.</param>
+    /// <summary>The result of a purge, which has ended.</summary>
+    /// <param name="Purged">The number of records that existed, such as sagas.</param>
+    /// <param name="Unfinished">The number of records that match, but are left because a saga or a job has not ended.</param>
     internal sealed record PurgedBody(long Purged, long Unfinished);
 }

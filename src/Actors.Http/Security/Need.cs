@@ -135,6 +135,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["PurgeSaga"] = One(Sagas, Verb.Purge, "definition", "id"),
         ["PurgeSagas"] = SomeSagas(Verb.Purge),
 
+        // Anything can have the tag.
+        ["PurgeTag"] = One(Right.All, Verb.Purge),
+
         ["DescribeSubscription"] = One(Subscriptions, Verb.See, "name"),
         ["ListSubscriptions"] = Many(Subscriptions, Verb.See),
         ["ActOnSubscription"] = One(Subscriptions, Verb.Operate, "name"),

@@ -4,7 +4,7 @@ using Actors.Storage;
 
 namespace Actors.Erasure;
 
-/// <summary>A grain whose record a purge can clear: an entity or a saga.</summary>
+/// <summary>A grain whose record a purge can clear: an entity, a saga or a schedule.</summary>
 [Alias("Actors.Erasure.IClearedGrain")]
 internal interface IClearedGrain : IGrainWithStringKey
 {
@@ -52,7 +52,7 @@ internal sealed record Clearing
     [Id(0)]
     public long Version { get; init; }
 
-    /// <summary>Whether there was an entity or a saga.</summary>
+    /// <summary>Whether the record existed.</summary>
     [Id(1)]
     public bool Existed { get; init; }
 

@@ -9,6 +9,8 @@ namespace Actors.Erasure;
 internal sealed partial class PurgeBatch(
     StoreRecords rows, StoreListings listings, StoreAdministration store, IGrainFactory grains, TimeProvider time, ILogger logger)
 {
+    internal const int SizeMax = 500;
+
     private const int CallsMax = 50;
 
     /// <summary>Other silos read the end of the feed every 100 ms, and then drop the events that they have in memory.</summary>
@@ -37,7 +39,7 @@ internal sealed partial class PurgeBatch(
         var steps = clearings.Values.SelectMany(clearing => clearing.Steps);
         await eraser.EraseReceiptsAsync(records, steps, PurgedReceipts.Clean, PurgedReceipts.Undecryptable, cancellationToken);
         if (await FindRestAsync(cancellationToken) != rest) throw SlotsMove();
-        if (!await eraser.CompactAsync(cancellationToken)) LogNotCompacted();
+        await CompactAsync(cancellationToken);
         return clearings;
     }
 
@@ -47,7 +49,12 @@ internal sealed partial class PurgeBatch(
         var rest = await FindRestAsync(cancellationToken);
         var hasErased = await Eraser.EraseTracedAsync(tagMark, PurgedReceipts.Clean(stored: null), cancellationToken);
         if (await FindRestAsync(cancellationToken) != rest) throw SlotsMove();
-        if (hasErased && !await Eraser.CompactAsync(cancellationToken)) LogNotCompacted();
+        if (hasErased) await CompactAsync(cancellationToken);
+    }
+
+    internal async Task CompactAsync(CancellationToken cancellationToken)
+    {
+        if (!await Eraser.CompactAsync(cancellationToken)) LogNotCompacted();
     }
 
     private static RecordFaultException SlotsMove()

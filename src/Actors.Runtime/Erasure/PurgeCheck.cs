@@ -25,6 +25,7 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
                 "Slots are moving between databases. Nothing was changed. Purge when their plan has ended, or run 'actors store cancel'.");
         }
 
+        if (request.Tag is not null) return null;
         if (request.Target is not { } target) return await ValidateFilterAsync(request.Sagas!, cancellationToken);
         return target.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)
             ? await ValidateEntityAsync(target, cancellationToken)

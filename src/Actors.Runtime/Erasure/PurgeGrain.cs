@@ -16,7 +16,6 @@ namespace Actors.Erasure;
 internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain> logger)
     : RecordGrain<PurgeState>(PurgeState.Type), IPurgeGrain
 {
-    private const int BatchSize = 500;
     private const string ResultId = "result";
 
     private static readonly DueChange Soon = DueChange.In(TimeSpan.FromSeconds(3));
@@ -51,6 +50,9 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             ActorsErrorCode.OutcomeUnknown, "The purge was interrupted, and continues by itself. Repeat the request with the same id."));
     }
 
+    public Task<PurgeReply> StopAndPurgeAsync(PurgeRequest request, CancellationToken cancellationToken)
+        => PurgeAsync(request, cancellationToken);
+
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
         var exists = await Cell.ExecuteAsync(
@@ -71,9 +73,10 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             StartedAt = Cell.Now.Utc,
             By = CalledBy.Current.Name,
             Reason = request.Reason,
-            IsFiltered = request.Sagas is not null,
+            IsFiltered = request.Target is null,
             Remaining = request.Sagas,
-            TagMark = request.Sagas?.Tag is { } tag ? ReceiptMarks.OfTag(tag) : null,
+            TagMark = (request.Tag ?? request.Sagas?.Tag) is { } tag ? ReceiptMarks.OfTag(tag) : null,
+            Tagged = request.Tag is null ? null : new TagProgress(request.Tag, TagStage.Schedules),
             Batch = request.Target is { } target ? [target] : [],
         };
 
@@ -91,17 +94,19 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task<PurgeResult?> RunAsync()
     {
+        // The events of the purge must not keep its caller's context, which can name the tenant or the person who is erased.
         Traces.Leave();
         try
         {
             // Nothing is changed before the purge is durable.
             await Cell.GateAsync();
             new CalledBy(Cell.Image.State!.By).Enter();
-            while (Cell.Image.State is { } state && state is not { Remaining: null, Children: null, Batch.IsEmpty: true })
+            while (Cell.Image.State is { } state && state is not { Remaining: null, Children: null, Tagged: null, Batch.IsEmpty: true })
             {
                 if (!state.Batch.IsEmpty) await EraseAsync(state);
                 else if (state.Children is [.., var children]) await ChooseChildrenAsync(state, children);
-                else await ChooseAsync(state);
+                else if (state.Remaining is not null) await ChooseAsync(state);
+                else await NextStageAsync(state, state.Tagged!);
             }
 
             // Last, so that a saga which was deleted under the purge has left its traces.
@@ -126,11 +131,14 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
     private async Task ChooseAsync(PurgeState state)
     {
         var page = await ListAsync(state.Remaining!);
-        var ended = page.Items.Where(saga => saga.IsFinal).ToList();
+
+        // After the list, because a saga that has ended begins no method.
+        var calling = state.Tagged is { } tagged ? await WorkOf(tagged).FindCallingAsync(SiloEnding) : [];
+        var ended = page.Items.Where(saga => saga.IsFinal).Select(TargetOf).Except(calling).ToList();
         var next = state with
         {
             Remaining = page.NextCursor is { } cursor ? state.Remaining! with { Cursor = cursor } : null,
-            Batch = [.. ended.Select(saga => new PurgeTarget(SagaKeys.Kind(saga.Definition), saga.Id))],
+            Batch = [.. ended],
             Result = state.Result with { Unfinished = state.Result.Unfinished + page.Items.Length - ended.Count },
         };
         await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
@@ -143,20 +151,34 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         // Any caller can give its saga the tag.
         var own = page.Items.Where(
             saga => saga.Parent is { } parent && SagaFamily.ChildTagOf(parent.Definition, parent.Id) == children.Tag);
+        var calling = state.Tagged is { } tagged ? await WorkOf(tagged).FindCallingAsync(SiloEnding) : [];
         var rest = state.Children!.Value.Remove(children);
         if (page.NextCursor is { } cursor) rest = rest.Add(children with { Cursor = cursor });
         var next = state with
         {
             Children = rest.IsEmpty ? null : rest,
-            Batch = [.. own.Select(saga => new PurgeTarget(SagaKeys.Kind(saga.Definition), saga.Id))],
+            Batch = [.. own.Select(TargetOf).Except(calling)],
         };
         await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
     }
 
+    private async Task NextStageAsync(PurgeState state, TagProgress progress)
+    {
+        var next = await new TagStages(WorkOf(progress), Key.Key).NextAsync(state, progress, SiloEnding);
+        await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
+
+        // Until this write, the purge's own row has had the tag.
+        if (next.Tagged is null) await NewBatch().CompactAsync(SiloEnding);
+    }
+
+    private TaggedWork WorkOf(TagProgress progress) => ActivatorUtilities.CreateInstance<TaggedWork>(ServiceProvider, progress.Tag);
+
+    private static PurgeTarget TargetOf(SagaDescription saga) => new(SagaKeys.Kind(saga.Definition), saga.Id);
+
     private async Task<Page<SagaDescription>> ListAsync(ListSagas filter)
     {
         var index = GrainFactory.GetRecordGrain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
-        var page = await index.ListAsync(filter with { Limit = BatchSize, IsSummary = true }, SiloEnding);
+        var page = await index.ListAsync(filter with { Limit = PurgeBatch.SizeMax, IsSummary = true }, SiloEnding);
         return page.Refusal is { } refusal ? throw new ActorsException(refusal) : page;
     }
 

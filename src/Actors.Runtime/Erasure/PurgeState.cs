@@ -8,11 +8,16 @@ namespace Actors.Erasure;
 /// <summary>The record of a purge that is under way.</summary>
 internal sealed record PurgeState
 {
-    internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 4 };
+    internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 5 };
 
-    /// <summary>Release 0.4.0 would drop the children. It must be the first member of the row.</summary>
+    /// <summary>Release 0.4.0 would drop the children, and 0.5.0 the tag. It must be the first member of the row.</summary>
     [JsonPropertyOrder(-1)]
-    public int? Format => Children is null ? null : 4;
+    public int? Format => this switch
+    {
+        { Tagged: not null } => 5,
+        { Children: not null } => 4,
+        _ => null,
+    };
 
     public required DateTimeOffset StartedAt { get; init; }
 
@@ -37,8 +42,27 @@ internal sealed record PurgeState
     /// <summary>The children of purged sagas that are still to be chosen, the last ones first; null if there are none.</summary>
     public ImmutableArray<ChildPage>? Children { get; init; }
 
+    /// <summary>How far the purge of all that has a tag is; null for other purges, and after its last stage.</summary>
+    public TagProgress? Tagged { get; init; }
+
     /// <summary>The result of the earlier batches.</summary>
     public PurgeResult Result { get; init; } = new(0, 0);
+}
+
+/// <summary>How far the purge of a tag is. A stage begins when the batches and children of the last one are done.</summary>
+/// <param name="Tag">The tag.</param>
+/// <param name="Stage">The stage.</param>
+/// <param name="After">The last schedule or entity that the stage has chosen; null at its beginning.</param>
+internal sealed record TagProgress(string Tag, TagStage Stage, PurgeTarget? After = null);
+
+/// <summary>The stages of the purge of a tag, in order.</summary>
+internal enum TagStage
+{
+    Unknown = 0,
+    Schedules = 1,
+    Sagas = 2,
+    Entities = 3,
+    Count = 4,
 }
 
 /// <summary>The children of one saga, from a cursor on.</summary>

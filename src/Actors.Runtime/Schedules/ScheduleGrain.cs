@@ -9,7 +9,7 @@ namespace Actors.Schedules;
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
 internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLog zones, ILogger<ScheduleGrain> logger)
-    : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain
+    : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain, IClearedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
@@ -75,6 +75,16 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
 
     public Task<bool> DeleteIfAsync(long version, CancellationToken cancellationToken) => Cell.DeleteIfAsync(
         state => state.Revision == version, ScheduleMachine.Delete);
+
+    public async Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
+    {
+        var clearing = await request.CommitAsync(Cell, (image, _) => ScheduleMachine.Clear(image));
+
+        // The purge looks for the saga of a run that is being sent.
+        await _work.WaitAsync(cancellationToken);
+        RetireIfSpent();
+        return clearing;
+    }
 
     public Task RereadAsync(ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
         => Cell.ExecuteAsync((image, _) => PurgedRuns.Forget(image, records));

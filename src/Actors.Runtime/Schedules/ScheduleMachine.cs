@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Storage;
 
@@ -57,6 +58,11 @@ internal static class ScheduleMachine
     internal static Decision<ScheduleState, bool> Delete(RecordImage<ScheduleState> image) => image.Exists
         ? Decide.Remove<ScheduleState, bool>(true, [Audit("schedule-deleted")])
         : Decide.Keep<ScheduleState, bool>(false);
+
+    /// <summary>Deletes the schedule for a purge, which then erases its earlier events.</summary>
+    internal static Decision<ScheduleState, Clearing> Clear(RecordImage<ScheduleState> image) => image.Exists
+        ? Decide.Remove<ScheduleState, Clearing>(new Clearing { Version = image.VersionAfter(), Existed = true }, [Audit("schedule-deleted")])
+        : Decide.Keep<ScheduleState, Clearing>(new Clearing());
 
     /// <summary>Pauses or resumes the schedule, or decides a run.</summary>
     /// <param name="image">The record.</param>

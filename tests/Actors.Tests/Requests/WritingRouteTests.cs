@@ -13,7 +13,7 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
     private static readonly string[] HonorKey =
     [
         "AcquireLock", "OpenSession", "PutDocument", "PatchDocument", "DeleteDocument", "ExecuteCommand", "ExecuteBatch", "ActOnTimer",
-        "ActOnSaga", "ActOnSagas", "ActOnSchedule", "ActOnSubscription", "PurgeEntity", "PurgeSaga", "PurgeSagas",
+        "ActOnSaga", "ActOnSagas", "ActOnSchedule", "ActOnSubscription", "PurgeEntity", "PurgeSaga", "PurgeSagas", "PurgeTag",
     ];
 
     private static readonly string[] SafeToRepeat =
