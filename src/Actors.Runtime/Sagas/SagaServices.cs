@@ -1,3 +1,4 @@
+using Actors.Erasure;
 using Actors.Feed;
 using Actors.Hosting;
 using Actors.Records;
@@ -27,6 +28,7 @@ internal static class SagaServices
         services.AddHostedService<SagaStatusMonitor>();
         services.TryAddSingleton<SagaBuilds>();
         services.AddGrainService<SagaBuildService>();
+        services.AddGrainService<RunningMethodService>().TryAddSingleton<MethodsInProgress>();
         services.AddHostedService<StrandedSagaMonitor>();
         return services;
     }

@@ -21,6 +21,7 @@ internal sealed class SagaGrain(
     ICommandTargets targets,
     IOptions<SagaOptions> options,
     SagaTransport transport,
+    MethodsInProgress inProgress,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     RecordType<SagaState> recordType,
@@ -227,6 +228,7 @@ internal sealed class SagaGrain(
     {
         _calls++;
         KeepAwake(AwakeInCall);
+        using var method = command.Kind == SagaCommand.MethodKind ? inProgress.Enter(Key, Committer.Saga?.Tags ?? []) : null;
         try
         {
             return await transport.SendAsync(Key, command, call, cancellationToken);
