@@ -1,4 +1,6 @@
 using Actors.Entities.Counters;
+using Actors.Erasure;
+using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Testing;
@@ -42,6 +44,27 @@ public sealed class ScheduleExamples
         await actors.Schedules.DeleteAsync("tick");
 
         Assert.Equal((true, 1, 2), (tick!.IsPaused, tick.Runs.Length, page.Items.Length));
+    }
+
+    [Fact]
+    public async Task A_tenant_gets_a_nightly_job_and_leaves()
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddJob<SendDigest>());
+        var actors = host.Client;
+
+        var digest = new Schedule(ScheduleTarget.Enqueue(new Digest("sales"))) { Cron = "0 2 * * *", Tags = ["tenant:acme"] };
+        await actors.Schedules.PutAsync("digest-acme", digest);
+
+        PurgeResult result = await actors.StopAndPurgeAsync("tenant:acme", new PurgeOptions { Reason = "The contract has ended." });
+
+        Assert.Equal(new PurgeResult(Purged: 1, Unfinished: 0), result);
+    }
+
+    public sealed record Digest(string Topic);
+
+    public sealed class SendDigest : IJob<Digest>
+    {
+        public Task RunAsync(Digest input, JobContext job, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }
 

@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Subscriptions;
 using Microsoft.EntityFrameworkCore;
@@ -122,6 +123,15 @@ internal sealed class Deliver : SagaDefinition<Meal>
 internal sealed class Unregistered : SagaDefinition<Approval>
 {
     protected override void Build(SagaBuilder<Approval> saga) => saga.Delay("wait", TimeSpan.FromSeconds(1));
+}
+
+internal sealed record Memo(string Text);
+
+/// <summary>Writes a line with the text and the tenant.</summary>
+internal sealed class WriteMemo(Books books) : IJob<Memo>
+{
+    public Task RunAsync(Memo input, JobContext job, CancellationToken cancellationToken)
+        => books.ExecuteOnceAsync(job, () => books.WriteAsync(input.Text + job.Context.GetValueOrDefault("tenant")), cancellationToken);
 }
 
 /// <summary>Copies entries that begin with "copy", and fails once after each commit.</summary>

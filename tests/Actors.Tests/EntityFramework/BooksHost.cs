@@ -80,6 +80,7 @@ public abstract class BooksHost : SharedHost
         await using (var books = new Books(creating.Options)) await books.Database.EnsureCreatedAsync();
 
         return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().AddSaga<Charge>().AddSaga<Deliver>()
+            .AddJob<WriteMemo>()
             .Services
             .AddPooledDbContextFactory<Books>(_useDatabase)
             .AddActorsOutbox<Books>()

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Transactions;
+using Actors.Jobs;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
@@ -71,6 +72,36 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
         Assert.Equal(1, lostReply.Commits);
         Assert.Empty(await app.DropFailedAsync(how));
         Assert.Equal(["0"], await app.EntriesAsync(how));
+    }
+
+    [Theory]
+    [InlineData("same-jobs")]
+    [InlineData("other-row-jobs")]
+    public async Task A_retry_after_a_commit_without_a_reply_returns_the_ids_of_the_first_jobs_or_throws(string how)
+    {
+        await app.SaveAsync(books => books.AddRange(new Tariff { Id = $"{how} 0", Text = "" }, new Tariff { Id = $"{how} 1", Text = "" }));
+        var lostReply = new LostCommitReply();
+        using var instance = app.NewInstance(interceptors: lostReply);
+        await using var books = NewContext(instance);
+        var later = new JobOptions { Delay = TimeSpan.FromMilliseconds(1) };
+        List<string> ids = [];
+
+        var failure = await Record.ExceptionAsync(() => books.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            books.ChangeTracker.Clear();
+            await using var transaction = await books.Database.BeginTransactionAsync(Cancel);
+            books.Update(new Tariff { Id = $"{how} {(how == "same-jobs" ? 0 : lostReply.Commits)}", Text = "changed" });
+            ids.Add(books.Enqueue(new Memo(how), later));
+            ids.Add(books.Enqueue(new Memo(how), later));
+            ids.Add(books.Enqueue(new Memo(how), later with { Id = how }));
+            await books.SaveChangesAsync(Cancel);
+            await transaction.CommitAsync(Cancel);
+        }));
+
+        Assert.Equal(how == "same-jobs" ? null : true, failure?.Message.Contains("the job 'memo' may have been committed"));
+        Assert.Equal(ids[..3], ids[3..]);
+        Assert.Empty(await app.DropFailedAsync(how));
+        Assert.Equal(3, await app.CountLinesAsync(how));
     }
 
     [Fact]

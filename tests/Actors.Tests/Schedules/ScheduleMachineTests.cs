@@ -104,6 +104,76 @@ public sealed class ScheduleMachineTests
         Assert.Single(State.Runs);
     }
 
+    [Fact]
+    public void Catching_up_runs_the_last_hundred_in_order_and_counts_the_others()
+    {
+        Apply(ScheduleMachine.Put(_image, Hourly with { CatchUp = true, AllowsOverlap = true }, null, At(0)));
+        List<ScheduleRun> runs = [];
+
+        while (Wake(103.5).Sends is { } send)
+        {
+            runs.Add(send.Run);
+            Apply(ScheduleMachine.Record(_image, send.Run.Id, Done, At(103.5)));
+        }
+
+        Assert.Equal(Enumerable.Range(4, 100).Select(hour => T0.AddHours(hour)), runs.Select(run => run.DueAt));
+        Assert.Equal((3, 3), (runs[0].Missed, runs.Sum(run => run.Missed)));
+    }
+
+    [Fact]
+    public void Catching_up_waits_visibly_for_the_last_saga_and_skips_nothing()
+    {
+        BeginToWait();
+        Assert.Equal(ScheduleState.Failing, ScheduleState.Facets(State).Status);
+
+        Assert.Equal("s-20260101T020000Z", Wake(4.5, State.LastSaga).Sends?.Run.Id);
+
+        Assert.Equal([ScheduleRunStatus.Pending, ScheduleRunStatus.Done], State.Runs.Select(run => run.Status));
+    }
+
+    [Fact]
+    public void A_pause_counts_what_was_not_made_up_as_missed()
+    {
+        BeginToWait();
+
+        Apply(ScheduleMachine.Act(_image, "s", new ActOnSchedule(ScheduleVerb.Pause), null, At(3.5)));
+        Assert.Single(State.Runs);
+        Apply(ScheduleMachine.Act(_image, "s", new ActOnSchedule(ScheduleVerb.Resume), null, At(9.5)));
+
+        var run = Wake(10, State.LastSaga).Sends!.Run;
+        Assert.Equal((T0.AddHours(10), 2), (run.DueAt, run.Missed));
+    }
+
+    [Fact]
+    public void An_edit_replaces_only_the_values_that_its_context_has()
+    {
+        var tenant = ActorsContext.Empty.With("tenant", "acme");
+        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0), caller: tenant.With("user", "ada")));
+        Apply(ScheduleMachine.Put(_image, Hourly with { AllowsOverlap = true }, null, At(0)));
+        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0), caller: ActorsContext.Empty.With("user", "operator")));
+
+        Assert.Equal(tenant.With("user", "operator"), Wake(1).Sends!.Context);
+        Assert.Equal(5, State.Format);
+    }
+
+    [Fact]
+    public void Only_a_schedule_with_a_new_member_has_the_new_format_and_a_repeat_changes_nothing()
+    {
+        Assert.Null(State.Format);
+        Apply(ScheduleMachine.Put(_image, Hourly with { Tags = ["a"] }, null, At(0.5)));
+
+        Assert.Equal((5, T0), (State.Format, State.Start));
+        Assert.False(ScheduleMachine.Put(_image, Hourly with { Tags = ["a"] }, null, At(0.5)).Writes);
+    }
+
+    private void BeginToWait()
+    {
+        Apply(ScheduleMachine.Put(_image, Hourly with { CatchUp = true }, null, At(0)));
+        Apply(ScheduleMachine.Record(_image, Wake(3.5).Sends!.Run.Id, Done, At(3.5)));
+        Assert.Null(Wake(3.5).Sends);
+        Assert.Equal((ScheduleRunStatus.Waiting, T0.AddHours(2)), (State.Runs[0].Status, State.Runs[0].DueAt));
+    }
+
     private static Moment At(double hours) => new(TimeSpan.FromHours(hours), T0.AddHours(hours));
 
     private ScheduleOutcome Wake(double hours, ScheduledSaga? ended = null) => Apply(ScheduleMachine.Wake(_image, "s", ended, At(hours)));

@@ -1,0 +1,130 @@
+using Actors.EntityFrameworkCore;
+using Actors.Hosting;
+using Actors.Jobs;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors.Tests.EntityFramework;
+
+/// <summary>Jobs and contexts in the outbox.</summary>
+[Collection(nameof(SqliteBooks))]
+public sealed class JobMessageTests(SqliteBooks app)
+{
+    [Fact]
+    public async Task Each_job_runs_in_the_context_of_its_own_call()
+    {
+        await app.SaveAsync(books =>
+        {
+            using (ActorsContext.Set("tenant", " of acme"))
+            {
+                books.Enqueue(new Memo("own"));
+                books.Enqueue(new Memo("own"));
+            }
+
+            books.Enqueue(new Memo("own"));
+        });
+
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        Assert.Equal((2, 1), (await app.CountLinesAsync("own of acme"), await app.CountLinesAsync("own")));
+    }
+
+    [Fact]
+    public async Task A_message_from_the_table_does_not_get_the_context_of_who_delivers_it()
+    {
+        using var lost = app.NewReleasedInstance(app.UseDatabase);
+        await using var books = ActivatorUtilities.CreateInstance<ReleasedBooks>(lost.Services);
+        books.Enqueue(new Memo("swept"));
+        await books.SaveChangesAsync(Cancel);
+
+        using (ActorsContext.Set("tenant", " of another")) await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        Assert.Equal(1, await app.CountLinesAsync("swept"));
+    }
+
+    [Fact]
+    public void A_model_without_the_column_refuses_a_context()
+    {
+        using var instance = app.NewReleasedInstance(app.UseDatabase);
+        using var books = ActivatorUtilities.CreateInstance<ReleasedBooks>(instance.Services);
+        using var tenant = ActorsContext.Set("tenant", "acme");
+
+        var refusal = Assert.Throws<ActorsSetupException>(() => books.SendCommand("refused", new Append("a")));
+
+        Assert.Contains("modelBuilder.AddActors()", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(books.ChangeTracker.Entries());
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("{")]
+    public async Task A_message_whose_context_cannot_be_read_is_not_delivered(string? column)
+    {
+        await app.SaveAsync(books =>
+        {
+            using (ActorsContext.Set("tenant", "acme")) books.SendCommand("unreadable", new Append("a"));
+            books.ChangeTracker.Entries<OutboxMessage>().Single().Entity.MetadataJson = column;
+        });
+
+        Assert.Equal(["context-unreadable"], await app.DropFailedAsync("unreadable"));
+        Assert.Empty(await app.EntriesAsync("unreadable"));
+    }
+
+    [Fact]
+    public async Task A_delayed_job_has_its_time_and_tags_and_is_cancelled_behind_its_start()
+    {
+        var due = app.Host.Services.GetRequiredService<TimeProvider>().GetUtcNow().AddDays(2);
+        var id = "";
+
+        await app.SaveAsync(books =>
+        {
+            id = books.Enqueue(new Memo("reminder"), new JobOptions { At = due, Tags = ["web"] });
+            books.CancelJob<Memo>(id);
+        });
+
+        Assert.Empty(await app.DropFailedAsync(id));
+        var job = await app.Host.Client.Jobs.Get<Memo>(id).DescribeAsync(Cancel);
+        Assert.Equal((JobStatus.Cancelled, due, "web"), (job.Status, job.DueAt, job.Tags.Single()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_a_job_has_run_its_id_is_taken_and_a_cancellation_is_no_failure(bool drops)
+    {
+        var options = new JobOptions { Id = $"used-{drops}" };
+        await app.SaveAsync(books => books.Enqueue(new Memo(options.Id), options));
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        await app.SaveAsync(books => books.Enqueue(new Memo(options.Id), options, dropIfEnqueued: drops));
+        await app.SaveAsync(books => books.CancelJob<Memo>(options.Id));
+
+        Assert.Equal(drops ? [] : ["saga-id-taken"], await app.DropFailedAsync(options.Id));
+        Assert.Equal(1, await app.CountLinesAsync(options.Id));
+    }
+
+    [Fact]
+    public async Task A_job_that_a_failed_save_has_left_in_the_context_is_not_added_again()
+    {
+        await using var books = app.NewContext();
+        books.Lines.Add(new Line { Text = null! });
+        books.Enqueue(new Memo("left"));
+        await Assert.ThrowsAsync<DbUpdateException>(() => books.SaveChangesAsync(Cancel));
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => books.Enqueue(new Memo("left")));
+
+        Assert.Contains("ChangeTracker.Clear()", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_job_that_could_never_run_is_refused_when_it_is_added()
+    {
+        using var books = app.NewContext();
+        books.CancelJob<Memo>("replaced");
+
+        Assert.Throws<InvalidOperationException>(() => books.Enqueue(new Memo("new"), new JobOptions { Id = "replaced" }));
+        Assert.Throws<ActorsException>(() => books.Enqueue(new Approval("no job")));
+        Assert.Throws<ActorsException>(() => books.Enqueue(new Memo("past"), new JobOptions { At = DateTimeOffset.UnixEpoch }));
+        Assert.Single(books.ChangeTracker.Entries());
+    }
+}
