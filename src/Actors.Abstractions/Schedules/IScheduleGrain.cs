@@ -14,7 +14,7 @@ internal interface IScheduleGrain : IRecordGrain
     [Alias("PutExtended")]
     Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
 
-    /// <summary>The same, for a schedule whose context, tags, job or catching up a silo of 0.5.0 would drop. It lacks this method.</summary>
+    /// <summary>The same, for a context, tags, a job or catching up, which a silo of 0.5.0 would drop. It lacks this method.</summary>
     [Alias("PutWithContext")]
     Task<ScheduleReply> PutWithContextAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
 

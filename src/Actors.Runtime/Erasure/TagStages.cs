@@ -7,13 +7,14 @@ namespace Actors.Erasure;
 /// <param name="purge">The key of the purge.</param>
 internal sealed class TagStages(TaggedWork work, string purge)
 {
-    internal Task<PurgeState> NextAsync(PurgeState state, TagProgress progress, CancellationToken cancellationToken) => progress.Stage switch
-    {
-        TagStage.Schedules => ChooseAsync(state, work.ListSchedules(progress.After, cancellationToken), then: TagStage.Sagas),
-        TagStage.Sagas => StopSagasAsync(state, progress.Tag, cancellationToken),
-        TagStage.Entities => ChooseEntitiesAsync(state, progress, cancellationToken),
-        _ => CountAsync(state, cancellationToken),
-    };
+    internal Task<PurgeState> NextAsync(PurgeState state, TagProgress progress, CancellationToken cancellationToken)
+        => progress.Stage switch
+        {
+            TagStage.Schedules => ChooseAsync(state, work.ListSchedules(progress.After, cancellationToken), then: TagStage.Sagas),
+            TagStage.Sagas => StopSagasAsync(state, progress.Tag, cancellationToken),
+            TagStage.Entities => ChooseEntitiesAsync(state, progress, cancellationToken),
+            _ => CountAsync(state, cancellationToken),
+        };
 
     private static PurgeState Begin(PurgeState state, TagStage stage) => state with { Tagged = new TagProgress(state.Tagged!.Tag, stage) };
 

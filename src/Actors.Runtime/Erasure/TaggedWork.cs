@@ -81,7 +81,8 @@ internal sealed class TaggedWork(
         await foreach (var keys in roots.Select(found => found.Key).Chunk(CallsMax).WithCancellation(cancellationToken))
         {
             // A saga that refuses keeps its tag, so it is counted at the end.
-            await Task.WhenAll(keys.Select(key => grains.GetRecordGrain<ISagaGrain>(key.Kind, key.Key).ActAsync(cancel, cancellationToken)));
+            var sagas = keys.Select(key => grains.GetRecordGrain<ISagaGrain>(key.Kind, key.Key));
+            await Task.WhenAll(sagas.Select(saga => saga.ActAsync(cancel, cancellationToken)));
         }
     }
 

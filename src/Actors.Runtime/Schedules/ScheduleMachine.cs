@@ -60,9 +60,12 @@ internal static class ScheduleMachine
         : Decide.Keep<ScheduleState, bool>(false);
 
     /// <summary>Deletes the schedule for a purge, which then erases its earlier events.</summary>
-    internal static Decision<ScheduleState, Clearing> Clear(RecordImage<ScheduleState> image) => image.Exists
-        ? Decide.Remove<ScheduleState, Clearing>(new Clearing { Version = image.VersionAfter(), Existed = true }, [Audit("schedule-deleted")])
-        : Decide.Keep<ScheduleState, Clearing>(new Clearing());
+    internal static Decision<ScheduleState, Clearing> Clear(RecordImage<ScheduleState> image)
+    {
+        if (!image.Exists) return Decide.Keep<ScheduleState, Clearing>(new Clearing());
+        var clearing = new Clearing { Version = image.VersionAfter(), Existed = true };
+        return Decide.Remove<ScheduleState, Clearing>(clearing, [Audit("schedule-deleted")]);
+    }
 
     /// <summary>Pauses or resumes the schedule, or decides a run.</summary>
     /// <param name="image">The record.</param>
@@ -150,7 +153,8 @@ internal static class ScheduleMachine
     {
         try
         {
-            return (caller ?? ActorsContext.Empty).Aggregate(stored ?? ActorsContext.Empty, (all, entry) => all.With(entry.Key, entry.Value));
+            var kept = stored ?? ActorsContext.Empty;
+            return (caller ?? ActorsContext.Empty).Aggregate(kept, (all, entry) => all.With(entry.Key, entry.Value));
         }
         catch (ArgumentException)
         {

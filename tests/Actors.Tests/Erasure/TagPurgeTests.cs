@@ -7,6 +7,7 @@ using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Testing;
+using Actors.Tests.Cli;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -52,8 +53,14 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
         var method = await RunStubbornJobAsync("stubborn", tag: "stubborn");
         await Actors.Sagas.Get("export", "stubborn").TerminateAsync(cancellationToken: Cancel);
 
-        var purge = Actors.StopAndPurgeAsync("stubborn", cancellationToken: Cancel);
-        await Eventually.StepAsync(() => purge.IsCompleted, () => node.Host.AdvanceAsync(TimeSpan.FromSeconds(11)));
+        // Moving the clock past the purge's wait can time out the call. A repeat joins the same purge.
+        var options = new PurgeOptions { RequestId = "first" };
+        var purge = Actors.StopAndPurgeAsync("stubborn", options, Cancel);
+        await Eventually.StepAsync(() => purge.IsCompletedSuccessfully, async () =>
+        {
+            if (purge.IsFaulted) purge = Actors.StopAndPurgeAsync("stubborn", options, Cancel);
+            await node.Host.AdvanceAsync(TimeSpan.FromSeconds(1));
+        });
         Assert.Equal(new PurgeResult(Purged: 0, Unfinished: 1), await purge);
 
         method.SetResult();
@@ -75,7 +82,22 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
 
         await node.Host.RestartAsync(crash: true);
 
-        await Eventually.StepAsync(async () => await DescribeAllAsync("crash") == "", () => node.Host.AdvanceAsync(TimeSpan.FromSeconds(1)));
+        await Eventually.StepAsync(
+            async () => await DescribeAllAsync("crash") == "", () => node.Host.AdvanceAsync(TimeSpan.FromSeconds(1)));
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task The_command_fails_while_something_is_left()
+    {
+        await Actors.Sagas.StartAsync<Delivery>("command", new Parcel(), ["tenant:command"], Cancel);
+        await node.Host.SettleAsync(cancellationToken: Cancel);
+        using var script = new Script();
+
+        var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors tag purge tenant:command --reason Left; echo \"exit $?\"");
+
+        Assert.Contains("Records that still have the tag: 2.", output, StringComparison.Ordinal);
+        Assert.Contains("exit 1", output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -143,7 +165,9 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
     internal sealed class Reservation : SagaDefinition<Order>
     {
         protected override void Build(SagaBuilder<Order> saga) => saga
-            .Compensatable("count", step => step.Do<Counter>(x => x.Id, _ => new Counter.Add(1)).Undo<Counter>(x => x.Id, _ => new Counter.Add(-1)))
+            .Compensatable("count", step => step
+                .Do<Counter>(x => x.Id, _ => new Counter.Add(1))
+                .Undo<Counter>(x => x.Id, _ => new Counter.Add(-1)))
             .WaitFor<Order>("confirm", TimeSpan.FromDays(300));
     }
 

@@ -169,7 +169,8 @@ public sealed class ScheduleMachineTests
     private void BeginToWait()
     {
         Apply(ScheduleMachine.Put(_image, Hourly with { CatchUp = true }, null, At(0)));
-        Apply(ScheduleMachine.Record(_image, Wake(3.5).Sends!.Run.Id, Done, At(3.5)));
+        var first = Wake(3.5).Sends!.Run;
+        Apply(ScheduleMachine.Record(_image, first.Id, Done, At(3.5)));
         Assert.Null(Wake(3.5).Sends);
         Assert.Equal((ScheduleRunStatus.Waiting, T0.AddHours(2)), (State.Runs[0].Status, State.Runs[0].DueAt));
     }
