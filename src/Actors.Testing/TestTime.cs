@@ -1,5 +1,6 @@
 using Actors.Entities;
 using Actors.Hosting;
+using Actors.RateLimits;
 using Actors.Storage;
 using Actors.Sweeping;
 using Microsoft.Extensions.DependencyInjection;
@@ -22,6 +23,9 @@ internal sealed class TestTime : IDisposable
     {
         // Orleans otherwise forgets reminders until ten minutes before they are due, and skips those that a move of the clock has passed.
         services.Configure<ReminderOptions>(reminders => reminders.ReminderLoadingWindow = TimeSpan.FromDays(36500));
+
+        // Each test would otherwise wait for the permits that an earlier process might have granted.
+        services.AddSingleton(new PermitPoolStart(TimeSpan.Zero));
 
         // A call that is under way must not time out because the test moves the clock. Timers of grains follow it.
         string[] areas =

@@ -2,6 +2,7 @@ using Actors.Faults;
 using Actors.Faults.Food;
 using Actors.Faults.Histories;
 using Actors.Faults.Robustness;
+using Actors.Faults.Services;
 using Actors.Tests.Support;
 using Xunit.MicrosoftTestingPlatform;
 
@@ -14,6 +15,7 @@ return args switch
     [ClientWorker.Argument, ..] => await ClientWorker.RunAsync(args[1..]),
     [SubscriberWorker.Argument, ..] => await SubscriberWorker.RunAsync(args[1..]),
     [FoodSilo.Argument, var tickets] => await FoodSilo.RunAsync(tickets),
+    [LookupSilo.Argument] => await LookupSilo.RunAsync(),
     [RobustnessCommand.Name, ..] => await RobustnessCommand.RunAsync(args[1..]),
     [SomeCommand.Name, ..] => await SomeCommand.RunAsync(args[1..], RunTestsAsync),
     _ => await RunTestsAsync(args),

@@ -27,6 +27,9 @@ public abstract class SagaBlueprint
     /// <summary>The loops whose items have a .NET type.</summary>
     internal virtual IEnumerable<(string Step, Type Type)> ItemTypes => [];
 
+    /// <summary>The rate limits that the steps of a class declare.</summary>
+    internal virtual IEnumerable<StepRateLimit> RateLimits => [];
+
     /// <summary>The signals whose payloads have a .NET type.</summary>
     internal virtual IEnumerable<(string Name, Type Payload)> SignalTypes => [];
 
@@ -262,6 +265,8 @@ internal sealed class SagaBlueprint<TInput>(
 {
     internal override IEnumerable<(string Step, Type Type)> ItemTypes
         => steps.Where(step => step.Loop is not null).Select(step => (step.ToPlan().Name, step.Loop!.ItemType));
+
+    internal override IEnumerable<StepRateLimit> RateLimits => steps.Select(step => step.Limits.RateLimit).OfType<StepRateLimit>();
 
     internal override IEnumerable<(string Name, Type Payload)> SignalTypes
         => steps.SelectMany(step => step.Signals).DistinctBy(signal => signal.Name);

@@ -57,6 +57,9 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>How many calls of the step a silo makes at once; null if the step sets no limit.</summary>
     internal int? ConcurrencyMax { get; init; }
 
+    /// <summary>The limit from which each attempt takes a permit; null if the step sets none.</summary>
+    internal StepRateLimit? RateLimit { get; init; }
+
     /// <summary>How long the target remembers the key, as the request or else its step declares it; null if neither does.</summary>
     internal TimeSpan? KeyLifetime { get => Http?.KeyLifetime ?? field; init; }
 

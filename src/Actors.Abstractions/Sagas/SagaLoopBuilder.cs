@@ -160,6 +160,9 @@ public sealed class SagaLoopBuilder<TInput, TItem>
     /// <inheritdoc cref="SagaStepBuilder{TInput}.ConcurrencyMax"/>
     public SagaLoopBuilder<TInput, TItem> ConcurrencyMax(int calls) => Then(_step.ConcurrencyMax(calls));
 
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.RateLimit"/>
+    public SagaLoopBuilder<TInput, TItem> RateLimit(string name, int perSecond) => Then(_step.RateLimit(name, perSecond));
+
     /// <inheritdoc cref="SagaStepBuilder{TInput}.KeyLifetime"/>
     public SagaLoopBuilder<TInput, TItem> KeyLifetime(TimeSpan lifetime) => Then(_step.KeyLifetime(lifetime));
 

@@ -17,6 +17,13 @@ public sealed class SagaResultBuilder<TInput, TResult>
         step.DeclaredType = typeof(TResult);
     }
 
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.RateLimit"/>
+    public SagaResultBuilder<TInput, TResult> RateLimit(string name, int perSecond)
+    {
+        _step.RateLimit(name, perSecond);
+        return this;
+    }
+
     /// <summary>Sets the step's command.</summary>
     /// <typeparam name="TTarget">The entity class that handles the command.</typeparam>
     /// <param name="key">Returns the entity's id.</param>
@@ -79,6 +86,13 @@ public sealed class SagaResultBuilder<TInput, TItem, TResult>
     {
         _loop = loop;
         loop.Declare(typeof(TResult));
+    }
+
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.RateLimit"/>
+    public SagaResultBuilder<TInput, TItem, TResult> RateLimit(string name, int perSecond)
+    {
+        _loop.RateLimit(name, perSecond);
+        return this;
     }
 
     /// <summary>Sets the command that is sent to an entity for each item.</summary>

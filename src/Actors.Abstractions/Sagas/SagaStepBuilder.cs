@@ -13,7 +13,6 @@ public sealed class SagaStepBuilder<TInput>
     private StepCommand<TInput>? _do;
     private StepCommand<TInput>? _undo;
     private Type? _signal;
-    private StepLimits _limits;
 
     internal SagaStepBuilder(SagaPlanStep plan) => _plan = plan;
 
@@ -47,6 +46,8 @@ public sealed class SagaStepBuilder<TInput>
         [.. new Delegate?[] { Loop?.List, _do?.Key, _do?.Command }.OfType<Delegate>()],
         [.. new Delegate?[] { _undo?.Key, _undo?.Command }.OfType<Delegate>()],
         _do?.Make);
+
+    internal StepLimits Limits { get; set; }
 
     /// <summary>The items, if the step is a loop.</summary>
     internal LoopSource<TInput>? Loop { get; set; }
@@ -257,11 +258,14 @@ public sealed class SagaStepBuilder<TInput>
     /// attempt and none of its timeout. 1 to 10,000. Default: no limit, but for HTTP <c>Actors:Sagas:ConcurrencyMax</c>.
     /// </summary>
     /// <exception cref="InvalidOperationException">The number is out of range.</exception>
-    public SagaStepBuilder<TInput> ConcurrencyMax(int calls)
-    {
-        _limits = _limits.WithConcurrency(_plan.Name, calls);
-        return this;
-    }
+    public SagaStepBuilder<TInput> ConcurrencyMax(int calls) => With(Limits.WithConcurrency(_plan.Name, calls));
+
+    /// <summary>Limits the attempts of this step and its undo, over the whole cluster. Waiting uses no attempt and no timeout.</summary>
+    /// <param name="name">The limit's name. All steps and jobs that use it share the limit, and must give the same number.</param>
+    /// <param name="perSecond">The most calls in any second. 1 to 10,000.</param>
+    /// <exception cref="InvalidOperationException">The name or the number is invalid, or the step already has a limit.</exception>
+    public SagaStepBuilder<TInput> RateLimit(string name, int perSecond)
+        => With(Limits.WithRate($"The step '{_plan.Name}'", name, perSecond));
 
     /// <summary>
     /// Sets how long the target of the step and of its undo remembers an idempotency key, such as 24 hours for a payment provider. A call
@@ -269,11 +273,7 @@ public sealed class SagaStepBuilder<TInput>
     /// defaults of 0.6, and otherwise 89 days.
     /// </summary>
     /// <exception cref="InvalidOperationException">The time is out of range.</exception>
-    public SagaStepBuilder<TInput> KeyLifetime(TimeSpan lifetime)
-    {
-        _limits = _limits.WithLifetime(_plan.Name, lifetime);
-        return this;
-    }
+    public SagaStepBuilder<TInput> KeyLifetime(TimeSpan lifetime) => With(Limits.WithLifetime(_plan.Name, lifetime));
 
     /// <summary>
     /// Sets how long one attempt of the command or the undo may take. After that its outcome is unknown. 10 ms to 1 h. Default: 10 s.
@@ -287,8 +287,7 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> Retry(SagaRetry retry)
     {
         ArgumentNullException.ThrowIfNull(retry);
-        _plan = _plan with { Retry = retry };
-        return this;
+        return With(_plan with { Retry = retry });
     }
 
     /// <summary>
@@ -299,8 +298,7 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> ContinueOn(params string[] codes)
     {
         ArgumentNullException.ThrowIfNull(codes);
-        _plan = _plan with { ContinueOn = [.. _plan.ContinueOn ?? [], .. codes] };
-        return this;
+        return With(_plan with { ContinueOn = [.. _plan.ContinueOn ?? [], .. codes] });
     }
 
     /// <summary>
@@ -337,8 +335,7 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> RetryUndo(SagaRetry retry)
     {
         ArgumentNullException.ThrowIfNull(retry);
-        _plan = _plan with { UndoRetry = retry };
-        return this;
+        return With(_plan with { UndoRetry = retry });
     }
 
     [OverloadResolutionPriority(-1)]
@@ -359,8 +356,7 @@ public sealed class SagaStepBuilder<TInput>
 
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
-    internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item)
-        => _limits.AddTo(Find(undo).Command(Add(context, item)));
+    internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item) => Limits.AddTo(Find(undo).Command(Add(context, item)));
 
     internal MethodTarget? Callee(bool undo) => (undo ? _undo : _do)?.Callee;
 
@@ -369,6 +365,12 @@ public sealed class SagaStepBuilder<TInput>
     private SagaStepBuilder<TInput> With(SagaPlanStep plan)
     {
         _plan = plan;
+        return this;
+    }
+
+    private SagaStepBuilder<TInput> With(StepLimits limits)
+    {
+        Limits = limits;
         return this;
     }
 

@@ -1,8 +1,10 @@
 namespace Actors.Sagas;
 
 /// <summary>What a step declares about the limits of its target. They apply to its command and to its undo.</summary>
-internal readonly record struct StepLimits(int? ConcurrencyMax, TimeSpan? KeyLifetime)
+internal readonly record struct StepLimits(int? ConcurrencyMax, TimeSpan? KeyLifetime, StepRateLimit? RateLimit)
 {
+    private const int PerSecondMax = 10_000;
+
     /// <exception cref="InvalidOperationException">The number is out of range.</exception>
     internal StepLimits WithConcurrency(string step, int calls)
     {
@@ -19,5 +21,26 @@ internal readonly record struct StepLimits(int? ConcurrencyMax, TimeSpan? KeyLif
             $"The step '{step}' has a KeyLifetime of {lifetime}. Use 1 s to {HttpCommandRules.KeyLifetimeMax.Days} days.");
     }
 
-    internal SagaCommand AddTo(SagaCommand command) => command with { ConcurrencyMax = ConcurrencyMax, KeyLifetime = KeyLifetime };
+    /// <param name="owner">Who declares the limit, such as "The step 'charge'".</param>
+    /// <param name="name">The limit's name.</param>
+    /// <param name="perSecond">The limit's number.</param>
+    /// <exception cref="InvalidOperationException">The name is invalid, the number is out of range, or there is a limit already.</exception>
+    internal StepLimits WithRate(string owner, string name, int perSecond)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        var fault = (Names.Validate("rate limit name", name), RateLimit) switch
+        {
+            ({ } invalid, _) => $"has an invalid rate limit. {invalid.Detail}",
+            (_, { } first) => $"already has the rate limit '{first.Name}'. Use one limit.",
+            _ when perSecond is < 1 or > PerSecondMax => $"has a rate limit of {perSecond} a second. Use 1 to {PerSecondMax}.",
+            _ => null,
+        };
+        return fault is null ? this with { RateLimit = new(name, perSecond) } : throw new InvalidOperationException($"{owner} {fault}");
+    }
+
+    internal SagaCommand AddTo(SagaCommand command)
+        => command with { ConcurrencyMax = ConcurrencyMax, KeyLifetime = KeyLifetime, RateLimit = RateLimit };
 }
+
+/// <summary>How many calls the steps and jobs with this name make in a second, over the whole cluster.</summary>
+internal sealed record StepRateLimit(string Name, int PerSecond);

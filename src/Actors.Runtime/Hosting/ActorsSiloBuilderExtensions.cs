@@ -72,5 +72,10 @@ public static class ActorsSiloBuilderExtensions
         .AddSingleton<LostSiloWatch>()
         .AddHostedService(provider => provider.GetRequiredService<LostSiloWatch>());
 
-    private static void AddRateLimits(this IServiceCollection services) => services.TryAddSingleton(_ => BucketBudget.OfProcess());
+    private static void AddRateLimits(this IServiceCollection services)
+    {
+        services.TryAddSingleton(_ => BucketBudget.OfProcess());
+        services.TryAddSingleton(new PermitPoolStart(PermitPool.Lease));
+        services.TryAddSingleton<PermitQueues>();
+    }
 }

@@ -39,6 +39,7 @@ internal sealed partial class SagaRegistry
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
         faults.AddRange(_superseded.Keys.Select(ExplainSuperseded).OfType<string>());
+        faults.AddRange(SharedRateLimits.FindConflicts(_definitions.Values.Concat(_superseded.Values).Select(entry => entry.Blueprint)));
         var findings = _definitions.Values.Concat(_superseded.Values).SelectMany(entry => Check(entry.Class, entry.Blueprint)).ToList();
         Faults = [.. faults, .. findings.Where(finding => finding.IsFault).Select(finding => finding.Text)];
         var absent = _definitions.Values.Concat(_superseded.Values).SelectMany(one => missing?.Explain(one.Class, one.Blueprint) ?? []);

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using Actors.Hosting;
 using Actors.Outbound;
+using Actors.RateLimits;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Sagas.Targets;
 
 /// <summary>What the sagas of a silo share: the budget of background work, and for each destination its slots and its breaker.</summary>
-internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options, TimeProvider time)
+internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options, TimeProvider time, PermitQueues? permits = null)
 {
     /// <summary>
     /// How long a request waits for a slot. After that, its saga stores a delay, which needs no activation and shows why it waits.
@@ -27,6 +28,8 @@ internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options
     internal AbandonedAttempts Abandoned { get; } = new(time);
 
     internal CircuitBreaker BreakerOf(string destination) => _breakers.GetOrAdd(destination, _ => new CircuitBreaker(time));
+
+    internal PermitQueue? QueueOf(StepRateLimit? limit) => limit is null ? null : permits?.Of(limit);
 
     internal LargeBodySlot LargeBodySlotOf(string destination)
         => new(_largeBodies.GetOrAdd(destination, _ => new SemaphoreSlim(LargeBodiesMax)));

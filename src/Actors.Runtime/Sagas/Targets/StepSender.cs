@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Actors.Commands;
+using Actors.RateLimits;
 
 namespace Actors.Sagas.Targets;
 
@@ -29,43 +30,47 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <inheritdoc cref="OpenRound.IsWanted"/>
     internal bool IsWanted(StepCall step) => round.IsWanted(step);
 
-    /// <summary>
-    /// Sends a command with the timeout of its step. If the step has a limit of concurrent calls, it waits for a slot first.
-    /// </summary>
+    /// <summary>Sends a command with the timeout of its step. If the step has limits, it waits for them first.</summary>
     internal async Task<CommandReply> SendStepAsync(StepCall step, SagaCommand command, CommandCall call, CancellationToken stopping)
     {
         var timeout = step.Step.Timeout;
-        if (limits is null || command.ConcurrencyMax is not { } calls) return await SendAsync(step, command, call, timeout, stopping);
-        return await SendWithinAsync(new CallLimit(step.Destination, calls), step, command, call, timeout, stopping)
+        var isUnlimited = limits is null || command is { ConcurrencyMax: null, RateLimit: null };
+        if (isUnlimited) return await SendAsync(step, command, call, timeout, stopping);
+
+        CallLimit? limit = command.ConcurrencyMax is { } calls ? new CallLimit(step.Destination, calls) : null;
+        return await SendWithinAsync(limit, step, command, call, timeout, stopping)
             ?? HeldBack("Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax.");
     }
 
-    /// <summary>Waits for a slot, and then sends the command. Returns null if it has got no slot in time.</summary>
+    /// <summary>Waits for a slot and a permit, and then sends the command. Returns null if it has got no slot in time.</summary>
     internal async Task<CommandReply?> SendWithinAsync(
-        CallLimit limit, StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+        CallLimit? limit, StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
     {
         var queued = time.GetTimestamp();
-        using var slot = await limits!.TakeSlotAsync(limit, round.Interrupted);
+        using var turn = new CallTurn(limits!, limit, command.RateLimit);
+        var wait = await turn.WaitAsync(step.State.UpdatedAt, round.Interrupted);
 
         // A repeat is not sent if its key has expired during the wait. The next attempt reports that to the operator.
         var later = step with { Now = step.Now + time.GetElapsedTime(queued) };
         var hasExpired = step.Attempt.InDoubt && later.HasOutlivedKey(command);
         stopping.ThrowIfCancellationRequested();
         if (!round.IsWanted(step)) return HeldBack(StepFailures.NotWanted);
-        if (slot is null || hasExpired) return null;
-        return await SendAsync(step, command, call, timeout, stopping);
+        if (wait == TurnOutcome.NoPermit) return round.Interrupted.IsCancellationRequested ? WaitsFor(command) : turn.Postpone();
+        if (wait == TurnOutcome.NoSlot) return null;
+        if (hasExpired) return limit is null ? WaitsFor(command) : null;
+        return await SendAsync(step, command, call, timeout, stopping, turn.Permit);
     }
 
     /// <summary>Sends a command at once, unless the saga no longer wants it.</summary>
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendAsync(
-        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping, StepPermit? permit = null)
     {
         if (!round.TryLeave(step)) return Task.FromResult(HeldBack(StepFailures.NotWanted));
 
         var takesTurns = command.Kind == SagaCommand.MethodKind && step.Blueprint.Plan.HasSafeDefaults;
-        if (takesTurns && limits is not null) return CallMethodAsync(step, command, call, timeout, stopping);
-        return CallAsync(command, call, timeout, method: null, stopping);
+        if (takesTurns && limits is not null) return CallMethodAsync(step, command, call, timeout, permit, stopping);
+        return CallAsync(command, call, timeout, method: null, permit, stopping);
     }
 
     /// <summary>
@@ -73,19 +78,21 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// </summary>
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendClaimAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
-        => CallAsync(command, call, timeout, method: null, stopping);
+        => CallAsync(command, call, timeout, method: null, permit: null, stopping);
 
     /// <summary>Calls a method when no earlier attempt of it, or of the step that it undoes, runs in this process.</summary>
     private async Task<CommandReply> CallMethodAsync(
-        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
+        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, StepPermit? permit, CancellationToken stopping)
     {
         var abandoned = limits!.Abandoned;
         var givenUp = step.IsForward ? round.GivenUp : null;
         if (step.Attempt.Undo) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
         if (await abandoned.JoinAsync(step.RequestId, timeout, stopping) is { } late) return late;
         if (givenUp is { IsCompleted: true }) return Cancelled();
-        return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), stopping);
+        return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), permit, stopping);
     }
+
+    private static CommandReply WaitsFor(SagaCommand command) => HeldBack(CallTurn.Explain(command.RateLimit!));
 
     private static CommandReply.Refused Cancelled()
     {
@@ -94,8 +101,11 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     }
 
     private async Task<CommandReply> CallAsync(
-        SagaCommand command, CommandCall call, TimeSpan timeout, MethodCall? method, CancellationToken stopping)
+        SagaCommand command, CommandCall call, TimeSpan timeout, MethodCall? method, StepPermit? permit, CancellationToken stopping)
     {
+        // A method may have waited for its earlier attempt since it got the permit.
+        if (permit?.TryUse() is false) return WaitsFor(command);
+
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var answer = host.SendAsync(command, call, abandoned.Token);
         try
@@ -104,7 +114,9 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
 
             // The saga still waits for the method, because only its end can tell whether there is something to undo.
             if (method?.GivenUp is { } givenUp && await Task.WhenAny(waiting, givenUp) == givenUp) await abandoned.CancelAsync();
-            return await waiting;
+            var reply = await waiting;
+            if (reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused }) permit?.NoteAnswer();
+            return reply;
         }
         catch (TimeoutException) when (!answer.IsFaulted && IsDebugged())
         {

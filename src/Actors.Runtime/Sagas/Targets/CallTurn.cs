@@ -1,0 +1,72 @@
+using Actors.Commands;
+using Actors.RateLimits;
+
+namespace Actors.Sagas.Targets;
+
+/// <summary>Gets and holds what the limits of a step require for one call: a slot, a permit, or both.</summary>
+internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRateLimit? rate) : IDisposable
+{
+    private readonly PermitQueue? _queue = limits.QueueOf(rate);
+    private IDisposable? _slot;
+
+    /// <summary>Null if the step has no rate limit.</summary>
+    internal StepPermit? Permit { get; private set; }
+
+    internal static string Explain(StepRateLimit rate) => $"The call waits for the rate limit '{rate.Name}' of {rate.PerSecond} a second.";
+
+    /// <param name="since">Since when the saga has been at this request.</param>
+    /// <param name="interrupted">Ends the wait.</param>
+    internal async Task<TurnOutcome> WaitAsync(DateTimeOffset since, CancellationToken interrupted)
+    {
+        if (!await HoldPermitAsync(since, interrupted)) return TurnOutcome.NoPermit;
+        if (concurrency is not { } limit) return TurnOutcome.Ready;
+
+        var slot = limits.TakeSlotAsync(limit, interrupted);
+
+        // Another step can use the permit, which would expire here.
+        if (!slot.IsCompleted) ReturnPermit();
+        _slot = await slot;
+        if (_slot is null) return TurnOutcome.NoSlot;
+        return await HoldPermitAsync(since, interrupted) ? TurnOutcome.Ready : TurnOutcome.NoPermit;
+    }
+
+    /// <summary>Returns the reply for a call without a permit, which says when its saga should come back.</summary>
+    internal CommandReply Postpone()
+    {
+        var detail = _queue!.IsUnreachable ? $"{Explain(rate!)} The silo that counts its calls does not answer." : Explain(rate!);
+        var refusal = new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack };
+        return ServiceReply.Refuse(refusal, _queue.Postpone());
+    }
+
+    public void Dispose()
+    {
+        ReturnPermit();
+        _slot?.Dispose();
+    }
+
+    private async ValueTask<bool> HoldPermitAsync(DateTimeOffset since, CancellationToken interrupted)
+    {
+        while (_queue is not null && Permit is not { IsValid: true })
+        {
+            ReturnPermit();
+            Permit = await _queue.TakeAsync(since, interrupted);
+            if (Permit is null) return false;
+        }
+
+        return true;
+    }
+
+    private void ReturnPermit()
+    {
+        Permit?.Dispose();
+        Permit = null;
+    }
+}
+
+/// <summary>How the wait for the limits of a step has ended.</summary>
+internal enum TurnOutcome
+{
+    Ready,
+    NoSlot,
+    NoPermit,
+}
