@@ -183,17 +183,23 @@ groups:
   - name: actors-pillars
     rules:
       - alert: ActorsSagasStuck
-        expr: max by (definition) (actors_saga_unfinished{status="stuck"}) > 0
+        expr: max by (definition) (actors_saga_unfinished{status="stuck", kind!="job"}) > 0
         labels: {severity: page}
         annotations:
           summary: "{{ $value }} sagas of '{{ $labels.definition }}' are stuck."
           description: "GET /v1/sagas?definition={{ $labels.definition }}&status=stuck returns the reasons. Then send POST .../actions/retry, cancel or terminate."
+      - alert: ActorsJobsFailed
+        expr: max by (definition) (actors_saga_unfinished{status="stuck", kind="job"}) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} jobs '{{ $labels.definition }}' have failed."
+          description: "'actors job list --name {{ $labels.definition }} --status failed' shows them. Fix the cause, then use 'actors job retry-all'."
       - alert: ActorsSagasWait
         expr: max by (definition) (actors_saga_unfinished{status="waiting"}) > 0
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: "{{ $value }} sagas of '{{ $labels.definition }}' wait for a build that can continue them."
+          summary: "{{ $value }} sagas or jobs of '{{ $labels.definition }}' wait for a build that can continue them."
           description: >-
             The version of the definition was removed too early, its steps were changed without a new version, or the type of an input, a
             result or a command has changed incompatibly. The error of each saga has the reason.
@@ -201,7 +207,7 @@ groups:
         expr: sum by (definition) (increase(actors_saga_overdue_total[65m])) > 0
         labels: {severity: warn}
         annotations:
-          summary: Sagas of '{{ $labels.definition }}' have been at one step for more than an hour.
+          summary: Sagas or jobs of '{{ $labels.definition }}' have made no progress for more than an hour.
           description: >-
             GET /v1/sagas?definition={{ $labels.definition }}&retrying returns the reasons. If a service returns 202 for "done", add it to
             the step's doneStatuses.

@@ -15,7 +15,7 @@ internal static class Root
     internal static RootCommand Create()
     {
         var global = new GlobalOptions();
-        var root = new RootCommand("Locks, leaders, entities, sagas and events from the shell.");
+        var root = new RootCommand("Locks, leaders, entities, sagas, jobs and events from the shell.");
         foreach (var noun in Catalog.All)
         {
             var command = new Command(noun.Name, noun.Description);
@@ -25,6 +25,7 @@ internal static class Root
             if (noun.Name == "entity") command.Add(RetryTimersCommand.Create(global, noun));
             if (noun.Name == "saga") command.Add(ManySagasCommand.RetryAll(global));
             if (noun.Name == "saga") command.Add(ManySagasCommand.CancelAll(global));
+            if (noun.Name == "job") command.Add(RetryJobsCommand.Create(global));
             command.Add(WatchCommand.Create(global, noun));
             root.Add(command);
         }

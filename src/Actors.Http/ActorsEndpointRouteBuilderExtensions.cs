@@ -5,6 +5,7 @@ using Actors.Erasure;
 using Actors.Feed;
 using Actors.Fences;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
@@ -101,6 +102,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         essential.MapCluster();
         v1.MapEntities();
         v1.MapFeed();
+        v1.MapJobs();
         essential.MapLeaders();
         essential.MapLocks();
         essential.MapOutboxes();

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Cluster;
+using Actors.Jobs;
 using Actors.Locks;
 using Actors.Sagas;
 
@@ -30,6 +31,12 @@ public sealed record ClusterOverview
     [Id(17)]
     private readonly ImmutableArray<LostSilo> _lostSilos;
 
+    [Id(70)]
+    private readonly ImmutableSortedDictionary<JobStatus, long>? _jobs;
+
+    [Id(71)]
+    private readonly ImmutableArray<string> _jobNames;
+
     /// <summary>When this was determined, by the clock of a silo. All callers within a second get the same overview, and callers of a large cluster for longer.</summary>
     [Id(0)]
     public required DateTimeOffset At { get; init; }
@@ -46,7 +53,7 @@ public sealed record ClusterOverview
     [Id(3)]
     public required RoleCounts Roles { get; init; }
 
-    /// <summary>The number of sagas by status.</summary>
+    /// <summary>The number of sagas by status, without jobs.</summary>
     [Id(4)]
     public required ImmutableSortedDictionary<SagaStatus, long> Sagas { get; init; }
 
@@ -57,7 +64,7 @@ public sealed record ClusterOverview
     [Id(10)]
     public DateTimeOffset? EndedSagasCountedAt { get; init; }
 
-    /// <summary>The sagas that have an error, in groups. Stuck ones come first: they need an operator. All others continue automatically.</summary>
+    /// <summary>The sagas and jobs that have an error, in groups. Stuck ones come first: they need an operator. The others continue.</summary>
     [Id(5)]
     public required ImmutableArray<SagaProblem> SagaProblems { get; init; }
 
@@ -123,6 +130,20 @@ public sealed record ClusterOverview
         init => _subscriptionsInLoops = value;
     }
 
+    /// <summary>The number of jobs by status. Those that have ended were counted with the sagas that have.</summary>
+    public ImmutableSortedDictionary<JobStatus, long> Jobs
+    {
+        get => _jobs ?? ImmutableSortedDictionary<JobStatus, long>.Empty;
+        init => _jobs = value;
+    }
+
+    /// <summary>The names of the jobs that are registered or stored, in order.</summary>
+    public ImmutableArray<string> JobNames
+    {
+        get => _jobNames.IsDefault ? [] : _jobNames;
+        init => _jobNames = value;
+    }
+
     /// <inheritdoc cref="ClusterDescription.LostSilos"/>
     public ImmutableArray<LostSilo> LostSilos
     {
@@ -185,6 +206,10 @@ public sealed record SagaProblem
     /// <summary>When that saga changed.</summary>
     [Id(8)]
     public required DateTimeOffset Since { get; init; }
+
+    /// <summary>Whether they are jobs. The status stuck then means that they have failed.</summary>
+    [Id(70)]
+    public bool IsJob { get; init; }
 }
 
 /// <summary>A role without a leader.</summary>

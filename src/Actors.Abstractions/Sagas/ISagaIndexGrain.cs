@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
+using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -92,6 +93,14 @@ public sealed record ListSagas
     [Id(12)]
     public DateTimeOffset? StartedBefore { get; init; }
 
+    /// <summary>Whether to find only jobs, or only other sagas; null for both.</summary>
+    [Id(70)]
+    internal bool? IsJob { get; init; }
+
+    /// <summary>The status that the jobs must have besides <see cref="Statuses"/>; null for no condition.</summary>
+    [Id(71)]
+    internal JobStatus? JobStatus { get; init; }
+
     [JsonIgnore, IgnoreDataMember]
     [Obsolete("Use Statuses."), EditorBrowsable(EditorBrowsableState.Never)]
     public SagaStatus? Status
@@ -144,4 +153,9 @@ public enum SagaOrder
 
 /// <summary>The number of sagas that have the same status.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaCount")]
-public sealed record SagaCount([property: Id(0)] SagaStatus Status, [property: Id(1)] long Count);
+public sealed record SagaCount([property: Id(0)] SagaStatus Status, [property: Id(1)] long Count)
+{
+    /// <summary>In a count of jobs, their status.</summary>
+    [Id(0)]
+    internal JobStatus? JobStatus { get; init; }
+}

@@ -31,4 +31,8 @@ public sealed record StrandedSagas
     /// <summary>The id of one of them.</summary>
     [Id(6)]
     public required string Id { get; init; }
+
+    /// <summary>Whether they are jobs, whose class no silo has.</summary>
+    [Id(70)]
+    public bool IsJob { get; init; }
 }

@@ -114,6 +114,7 @@ internal static class Catalog
             PurgeVerbs.Saga,
             PurgeVerbs.Sagas,
             new("terminate", "Ends the saga as it is. Nothing is undone.", "POST /sagas/{DEFINITION}/{ID}/actions/terminate", Why, Version)),
+        JobVerbs.Noun,
         new(
             "schedule", "Schedules: start a saga or send a command at fixed times.", [new("NAME", "name", "/schedules?prefix=")],
             "name status cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status error=runs.0.code meaning",

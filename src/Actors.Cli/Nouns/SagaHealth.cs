@@ -16,7 +16,11 @@ internal static class SagaHealth
 
         // A server of an earlier release names none.
         var stranded = overview["strandedSagas"]?.AsArray().OfType<JsonNode>() ?? [];
-        return stuck.Select(ExplainStuck).Concat(stranded.Select(ExplainStranded));
+        return
+        [
+            .. stuck.Select(group => JobHealth.IsJob(group) ? JobHealth.ExplainFailed(group) : ExplainStuck(group)),
+            .. stranded.Select(group => JobHealth.IsJob(group) ? JobHealth.ExplainStranded(group) : ExplainStranded(group)),
+        ];
     }
 
     /// <summary>A saga keeps its tag until it is deleted, so this is only a warning. Returns null if there is none.</summary>
@@ -37,10 +41,7 @@ internal static class SagaHealth
         => from sagas in overview["sagaProblems"]!.AsArray().OfType<JsonNode>()
            where $"{sagas["status"]}" is "running" or "compensating" or "waiting"
            where overview["at"]?.GetValue<DateTimeOffset>() - sagas["since"]?.GetValue<DateTimeOffset>() > DelayMin
-           select new Finding(
-               IsGood: true,
-               $"{sagas["count"]} sagas '{sagas["definition"]}' get no further than '{sagas["step"]}': {ErrorOf(sagas)}",
-               $"They continue by themselves when the cause is gone. See one: {Show(sagas)}");
+           select JobHealth.IsJob(sagas) ? JobHealth.ExplainDelayed(sagas) : ExplainDelayed(sagas);
 
     internal static IEnumerable<Finding> FindRefusedEvents(JsonNode overview)
         => (overview["subscriptionsWithRefusedEvents"]?.AsArray() ?? []).Select(name => new Finding(
@@ -48,12 +49,17 @@ internal static class SagaHealth
             $"Sagas have refused events of the subscription '{name}'. One can be a second payment.",
             $"See which: {Shell.Command("actors subscription get", $"{name}")}"));
 
+    private static Finding ExplainDelayed(JsonNode sagas) => new(
+        IsGood: true,
+        $"{sagas["count"]} sagas '{sagas["definition"]}' get no further than '{sagas["step"]}': {ErrorOf(sagas)}",
+        $"They continue by themselves when the cause is gone. See one: {Show(sagas)}");
+
     private static Finding ExplainStuck(JsonNode sagas) => new(
         IsGood: false,
         $"{sagas["count"]} sagas '{sagas["definition"]}' are stuck at '{sagas["step"]}': {ErrorOf(sagas)}",
         AdviceFor(sagas));
 
-    private static string ErrorOf(JsonNode sagas) => $"{sagas["error"]?["detail"] ?? sagas["error"]?["code"]}";
+    internal static string ErrorOf(JsonNode sagas) => $"{sagas["error"]?["detail"] ?? sagas["error"]?["code"]}";
 
     private static string Show(JsonNode sagas) => Shell.Command("actors saga get", $"{sagas["definition"]}", $"{sagas["id"]}");
 

@@ -17,6 +17,7 @@ import { html, render, useEffect, useRef } from './lib/ui.js';
 import { Cluster } from './pages/cluster.js';
 import { Entities } from './pages/entities.js';
 import { Events } from './pages/events.js';
+import { Jobs } from './pages/jobs.js';
 import { Leaders } from './pages/leaders.js';
 import { Locks } from './pages/locks.js';
 import { Outboxes } from './pages/outboxes.js';
@@ -29,6 +30,7 @@ const pages = {
   locks: Locks,
   leaders: Leaders,
   sagas: Sagas,
+  jobs: Jobs,
   entities: Entities,
   schedules: Schedules,
   events: Events,
@@ -42,6 +44,7 @@ const needs = {
   locks: 'locks:see:*',
   leaders: 'roles:see:*',
   sagas: 'sagas:see:*',
+  jobs: 'sagas:see:*',
   entities: 'entities:read:*',
   schedules: 'schedules:see:*',
   events: '*:read:*',
@@ -51,7 +54,12 @@ const needs = {
 function App() {
   const { page, names } = useObservable(route);
   const { isConnected } = useObservable(connection);
-  const stuck = useData('/v1/overview', 5).data?.sagas.stuck ?? 0;
+  const overview = useData('/v1/overview', 5).data;
+  const alerts = {
+    sagas: { count: overview?.sagas.stuck ?? 0, status: 'stuck' },
+    jobs: { count: overview?.jobs?.failed ?? 0, status: 'failed' },
+  };
+  const stuck = alerts.sagas.count + alerts.jobs.count;
   const main = useRef();
   const isFirst = useRef(true);
   const Page = Object.hasOwn(pages, page) && pages[page];
@@ -74,7 +82,7 @@ function App() {
       <button class="search-button" type="button" onClick=${() => openDialog.set('search')}>
         <${Icon} name="search" /><span>Search</span><kbd>Ctrl K</kbd></button>
       <ul>${Object.keys(needs).map(name => html`
-        <${PageLink} key=${name} name=${name} isCurrent=${name === page} stuck=${name === 'sagas' ? stuck : 0} />`)}</ul>
+        <${PageLink} key=${name} name=${name} isCurrent=${name === page} ...${alerts[name]} />`)}</ul>
       <${Connection} />
     </nav>
     <main ref=${main} tabindex="-1" class=${`on-${page}${isConnected ? '' : ' outdated'}`}>${Page
@@ -87,11 +95,11 @@ const Logo = () => html`<svg viewBox="0 0 34 12" aria-hidden="true">
   <rect x="1" y="1" width="10" height="10" rx="1" /><rect x="14" y="2" width="8" height="8" rx=".6" /><rect x="25" y="2" width="8" height="8" rx=".6" />
 </svg>`;
 
-/** The link to the sagas shows how many are stuck, and leads to them. */
-const PageLink = ({ name, isCurrent, stuck }) => !useRefusal(needs[name], true) && html`<li>
-  <a href=${link(name, [], stuck > 0 ? { status: 'stuck' } : {})} aria-current=${isCurrent ? 'page' : undefined}>
+/** The links to sagas and jobs show how many need an operator, and lead to them. */
+const PageLink = ({ name, isCurrent, count = 0, status = '' }) => !useRefusal(needs[name], true) && html`<li>
+  <a href=${link(name, [], count > 0 ? { status } : {})} aria-current=${isCurrent ? 'page' : undefined}>
     <${Icon} name=${name} /><span>${title(name)}</span>
-    ${stuck > 0 && html`<em title="Stuck sagas">${stuck}<span class="hidden"> stuck</span></em>`}
+    ${count > 0 && html`<em title=${`${title(status)} ${name}`}>${count}<span class="hidden"> ${status}</span></em>`}
   </a>
 </li>`;
 

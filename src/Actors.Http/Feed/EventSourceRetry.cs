@@ -13,7 +13,7 @@ internal static class EventSourceRetry
 
     private static readonly object Allowed = new();
 
-    /// <summary>Marks a request for a stream that is not one of the API.</summary>
+    /// <summary>Marks a request for a stream that the application has mapped itself.</summary>
     internal static void Allow(HttpContext context) => context.Items[Allowed] = null;
 
     /// <summary>An EventSource bypasses caches. Other readers, such as the command line, can read a problem and need it.</summary>

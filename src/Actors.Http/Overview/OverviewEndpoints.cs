@@ -38,11 +38,13 @@ internal static class OverviewEndpoints
             overview.SagasWithGuessedRefusal,
             overview.SubscriptionsWithRefusedEvents,
             overview.SubscriptionsInLoops,
-            [.. overview.LostSilos.Select(ClusterEndpoints.LostSiloBody.Of)]));
+            [.. overview.LostSilos.Select(ClusterEndpoints.LostSiloBody.Of)],
+            overview.Jobs.ToDictionary(count => WireNames.Of(count.Key), count => count.Value),
+            overview.JobNames));
     }
 
     private static StrandedSagasBody Of(StrandedSagas sagas)
-        => new(sagas.Definition, sagas.Version, sagas.Code, sagas.Remedy, sagas.Count, sagas.HasMore, sagas.Id);
+        => new(sagas.Definition, sagas.Version, sagas.Code, sagas.Remedy, sagas.Count, sagas.HasMore, sagas.Id, sagas.IsJob ? true : null);
 
     /// <summary>The text of an error can quote contents, which the right to see the cluster does not include.</summary>
     private static bool CanRead(Caller caller, string area, string name) => caller.Can(new Need(area, Verb.Read, name, IsPrefix: false));
@@ -67,15 +69,16 @@ internal static class OverviewEndpoints
         problem.Count,
         problem.HasMore,
         problem.Id,
-        problem.Since);
+        problem.Since,
+        problem.IsJob ? true : null);
 
     /// <summary>The cluster at a glance.</summary>
     /// <param name="At">When this was determined. It is determined again at most once a second, and less often in a large cluster.</param>
     /// <param name="Silos">The number of silos by status, such as 'active'.</param>
     /// <param name="Locks">The number of locks.</param>
     /// <param name="Roles">The number of roles.</param>
-    /// <param name="Sagas">The number of sagas by status.</param>
-    /// <param name="SagaProblems">Sagas with an error, in groups. Stuck ones come first and need an operator. All others continue automatically.</param>
+    /// <param name="Sagas">The number of sagas by status, without jobs.</param>
+    /// <param name="SagaProblems">Sagas and jobs with an error, in groups. Stuck ones come first and need an operator. The others continue.</param>
     /// <param name="VacantRoles">The first 100 roles without a leader.</param>
     /// <param name="VacantGroups">The first 100 partition groups without members.</param>
     /// <param name="ContendedLocks">The 10 locks with the longest waits.</param>
@@ -94,6 +97,8 @@ internal static class OverviewEndpoints
     /// <param name="SubscriptionsWithRefusedEvents">The first 100 subscriptions with events that sagas have refused.</param>
     /// <param name="SubscriptionsInLoops">The first 100 whose subscribers have continued a probable loop in the last 10 minutes.</param>
     /// <param name="LostSilos">The silos that were lost in the last 24 hours, the latest first. At most 10.</param>
+    /// <param name="Jobs">The number of jobs by status.</param>
+    /// <param name="JobNames">The names of the jobs that are registered or stored.</param>
     internal sealed record OverviewBody(
         DateTimeOffset At,
         IReadOnlyDictionary<string, int> Silos,
@@ -112,7 +117,9 @@ internal static class OverviewEndpoints
         long SagasWithGuessedRefusal,
         IReadOnlyList<string> SubscriptionsWithRefusedEvents,
         IReadOnlyList<string> SubscriptionsInLoops,
-        IReadOnlyList<ClusterEndpoints.LostSiloBody> LostSilos);
+        IReadOnlyList<ClusterEndpoints.LostSiloBody> LostSilos,
+        IReadOnlyDictionary<string, long> Jobs,
+        IReadOnlyList<string> JobNames);
 
     /// <summary>Sagas that have not ended, and whose steps no silo has. They cannot continue, and take no signals.</summary>
     /// <param name="Definition">The definition.</param>
@@ -122,8 +129,9 @@ internal static class OverviewEndpoints
     /// <param name="Count">How many there are.</param>
     /// <param name="HasMore">Whether there can be more, because the count has not finished.</param>
     /// <param name="Id">One of them.</param>
+    /// <param name="Job">True if they are jobs, whose class no silo has.</param>
     internal sealed record StrandedSagasBody(
-        string Definition, int Version, string Code, string Remedy, long Count, bool HasMore, string Id);
+        string Definition, int Version, string Code, string Remedy, long Count, bool HasMore, string Id, bool? Job);
 
     /// <summary>An entity with a timer that has failed.</summary>
     /// <param name="Type">The entity's type.</param>
@@ -170,6 +178,7 @@ internal static class OverviewEndpoints
     /// <param name="HasMore">Whether the definition has more than 100 sagas with this status.</param>
     /// <param name="Id">The saga that has not changed for the longest time.</param>
     /// <param name="Since">When it last changed.</param>
+    /// <param name="Job">True if they are jobs. The status 'stuck' then means that they have failed.</param>
     internal sealed record SagaProblemBody(
         string Definition,
         SagaStatus Status,
@@ -179,7 +188,8 @@ internal static class OverviewEndpoints
         int Count,
         bool HasMore,
         string Id,
-        DateTimeOffset Since);
+        DateTimeOffset Since,
+        bool? Job);
 
     /// <summary>A role without a leader.</summary>
     /// <param name="Role">Its name.</param>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Jobs;
 using Actors.Requests;
 
 namespace Actors.Sagas;
@@ -36,7 +37,9 @@ internal static class SagaBodies
         saga.Parent is { } parent ? new SagaParentBody(parent.Definition, parent.Id, parent.Step, parent.Item) : null,
         saga.ChildTag,
         saga.Locks.IsEmpty ? null : [.. saga.Locks.Select(Of)],
-        saga.AwaitedSignals);
+        saga.AwaitedSignals,
+        saga.Context is { Count: > 0 } context ? context : null,
+        saga.JobStatus);
 
     private static SagaLockBody Of(SagaLock claim) => new(claim.Step, Held: claim.FencingToken is not null, claim.Name, claim.FencingToken);
 
@@ -195,6 +198,8 @@ internal static class SagaBodies
     /// <param name="ChildTag">The tag that finds all its children in a list. Left out if it has started none.</param>
     /// <param name="Locks">The locks that it holds or waits for.</param>
     /// <param name="AwaitedSignals">The signals of a step that waits for the first of several.</param>
+    /// <param name="Context">The context of the request that started it, such as its tenant. Needs the right to read it.</param>
+    /// <param name="JobStatus">If it is the saga of a job, that job's status.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -225,7 +230,9 @@ internal static class SagaBodies
         SagaParentBody? Parent = null,
         string? ChildTag = null,
         IReadOnlyList<SagaLockBody>? Locks = null,
-        IReadOnlyList<string>? AwaitedSignals = null);
+        IReadOnlyList<string>? AwaitedSignals = null,
+        IReadOnlyDictionary<string, string>? Context = null,
+        JobStatus? JobStatus = null);
 
     /// <summary>The step that has started a saga as its child.</summary>
     /// <param name="Definition">The parent's definition.</param>

@@ -154,7 +154,7 @@ internal static class SagaEndpoints
     {
         var known = Read(verb);
         if (filter.Request.RefuseEmptyPrefix() is { } empty) throw new RefusedException(empty);
-        var request = filter.Request with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
+        var request = filter.WithoutJobs with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
         if (request is { Statuses: [], IsRetrying: false })
         {
             request = known switch
@@ -208,7 +208,7 @@ internal static class SagaEndpoints
         Page page,
         CancellationToken cancellationToken)
     {
-        var request = filter.Request with
+        var request = filter.WithoutJobs with
         {
             Limit = page.Limit,
             Cursor = page.Cursor,
@@ -221,7 +221,7 @@ internal static class SagaEndpoints
 
     private static async Task<Ok<SagaCountBody>> CountAsync(ActorsClient actors, SagaFilter filter, CancellationToken cancellationToken)
     {
-        var counts = await actors.Sagas.CountByStatusAsync(filter.Request, cancellationToken).ConfigureAwait(false);
+        var counts = await actors.Sagas.CountByStatusAsync(filter.WithoutJobs, cancellationToken).ConfigureAwait(false);
         return TypedResults.Ok(new SagaCountBody(counts.Sum(one => one.Count), counts.ToDictionary(one => WireNames.Of(one.Status), one => one.Count)));
     }
 

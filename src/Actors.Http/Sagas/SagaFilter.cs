@@ -38,7 +38,10 @@ internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFil
         ParameterDescription.Query<string>("startedBefore", "Only sagas that were started before this time (RFC 3339)."),
     ];
 
-    private static string? Text(HttpRequest request, string name) => request.Query[name] switch
+    /// <summary>The request for a list or a count, which has jobs only if it names their definition. A purge includes jobs.</summary>
+    internal ListSagas WithoutJobs => Request.Definition is null ? Request with { IsJob = false } : Request;
+
+    internal static string? Text(HttpRequest request, string name) => request.Query[name] switch
     {
         [] => null,
         [{ Length: > 0 } text] => text,

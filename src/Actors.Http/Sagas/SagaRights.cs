@@ -32,6 +32,7 @@ internal static class SagaRights
         Error = HideText(saga.Error),
         Cause = HideText(saga.Cause),
         Tags = null,
+        Context = null,
         StartedBy = null,
         Parent = null,
         Locks = saga.Locks?.Select(claim => new SagaLockBody(claim.Step, claim.Held)).ToList(),

@@ -123,6 +123,15 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         // New sagas then get the steps of an earlier version.
         ["DeleteSagaDefinition"] = One(Right.All, Verb.Write),
 
+        // A job is a saga, and has no rights of its own.
+        ["EnqueueJob"] = One(Sagas, Verb.Start, "name", "id"),
+        ["DescribeJob"] = One(Sagas, Verb.See, "name", "id"),
+        ["ObserveJob"] = One(Sagas, Verb.See, "name", "id"),
+        ["ListJobs"] = SomeSagas(Verb.See, "name"),
+        ["CountJobs"] = SomeSagas(Verb.See, "name"),
+        ["ActOnJob"] = One(Sagas, Verb.Operate, "name", "id"),
+        ["RetryJobs"] = SomeSagas(Verb.Operate, "name"),
+
         ["DescribeSchedule"] = One(Schedules, Verb.See, "name"),
         ["ListSchedules"] = Many(Schedules, Verb.See),
         ["ActOnSchedule"] = One(Schedules, Verb.Operate, "name"),
@@ -199,8 +208,8 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         => new Need(area, verb, string.Concat(route.Select(part => $"{request.RouteValues[part]}/")) + request.Query["prefix"], IsPrefix: true);
 
     /// <summary>The prefix is that of the ids, so without a definition the request is about all sagas.</summary>
-    private static Func<HttpRequest, Need> SomeSagas(Verb verb) => request => new Need(
-        Sagas, verb, request.Query["definition"] is [{ Length: > 0 } definition] ? $"{definition}/{request.Query["prefix"]}" : "", IsPrefix: true);
+    private static Func<HttpRequest, Need> SomeSagas(Verb verb, string parameter = "definition") => request => new Need(
+        Sagas, verb, request.Query[parameter] is [{ Length: > 0 } definition] ? $"{definition}/{request.Query["prefix"]}" : "", IsPrefix: true);
 
     private static Need Events(HttpRequest request)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Cluster;
+using Actors.Jobs;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
@@ -39,6 +40,11 @@ internal sealed class OverviewReader(
         var roles = store.AskAsync(one => one.CountByStatusAsync(new RecordQuery { Kind = GrainTypes.Role }, CancellationToken.None));
         var stranded = FindStrandedAsync();
         var (sagas, endedCountedAt) = await _sagas.CountAsync();
+        var jobKinds = await JobIndex.FindJobKindsAsync(store, CancellationToken.None);
+
+        // A saga class can have the name of an earlier job.
+        var onlyJobs = jobKinds.Except(registry.Names.Select(SagaKeys.Kind)).ToHashSet();
+        var byOwner = sagas.ToLookup(some => onlyJobs.Contains(some.Kind));
 
         // One after the other, so that only one page of states is in memory.
         var problems = new List<SagaProblem>();
@@ -51,7 +57,9 @@ internal sealed class OverviewReader(
             LostSilos = lostSilos.Recent,
             Locks = await locks,
             Roles = new RoleCounts(Sum(await roles, LeaderServices.Held), Sum(await roles, LeaderServices.Free)),
-            Sagas = Enum.GetValues<SagaStatus>().Skip(1).Select(status => KeyValuePair.Create(status, Sum(sagas, WireNames.Of(status)))).ToImmutableSortedDictionary(),
+            Sagas = SagaSearch.All.ToImmutableSortedDictionary(status => status, status => Sum(byOwner[false], WireNames.Of(status))),
+            Jobs = await CountJobsAsync(byOwner[true], hasJobs: jobKinds.Count > 0),
+            JobNames = [.. jobKinds.Select(kind => kind[SagaKeys.KindPrefix.Length..]).Union(registry.Jobs.Names).Order(StringComparer.Ordinal)],
             EndedSagasCountedAt = endedCountedAt,
             SagaProblems = [.. problems.OrderByDescending(one => one.Status == SagaStatus.Stuck).ThenByDescending(one => one.Count)],
             VacantRoles = [.. await vacantRoles],
@@ -70,7 +78,7 @@ internal sealed class OverviewReader(
     private static ImmutableArray<string> NamesOf(IEnumerable<SubscriptionMeasure> measures, Func<SubscriptionState, bool> condition)
         => [.. measures.Where(measure => condition(measure.State)).Select(measure => measure.Name).Take(ItemsMax)];
 
-    private static long Sum(IReadOnlyList<StatusCount> counts, string status) => counts.Where(one => one.Status == status).Sum(one => one.Count);
+    private static long Sum(IEnumerable<StatusCount> counts, string status) => counts.Where(one => one.Status == status).Sum(one => one.Count);
 
     private static VacantRole Role(StoredRecord record)
     {
@@ -112,6 +120,24 @@ internal sealed class OverviewReader(
         return [.. stranded.OrderBy(sagas => sagas.Definition, StringComparer.Ordinal).ThenBy(sagas => sagas.Version).Take(ItemsMax)];
     }
 
+    /// <summary>The jobs that have ended can be millions, so their numbers come from the counts that were made in the background.</summary>
+    private async Task<ImmutableSortedDictionary<JobStatus, long>> CountJobsAsync(IEnumerable<StatusCount> rows, bool hasJobs)
+    {
+        var counts = ImmutableSortedDictionary.CreateBuilder<JobStatus, long>();
+        foreach (var status in JobIndex.Statuses)
+        {
+            counts[status] = status switch
+            {
+                _ when !hasJobs => 0,
+                JobStatus.Succeeded => Sum(rows, WireNames.Of(SagaStatus.Completed)),
+                JobStatus.Cancelled => Sum(rows, WireNames.Of(SagaStatus.Compensated)) + Sum(rows, WireNames.Of(SagaStatus.Terminated)),
+                _ => await JobIndex.CountAsync(store, SagaSearch.Everything, status, CancellationToken.None),
+            };
+        }
+
+        return counts.ToImmutable();
+    }
+
     private async Task<LockCounts> CountLocksAsync()
     {
         // Whether a lock is held is in no index. The silos know the locks that they have in memory, and one page of the store has the others of a small cluster.
@@ -130,7 +156,7 @@ internal sealed class OverviewReader(
             .ToListAsync();
         return records
             .Where(saga => saga.Error is not null)
-            .GroupBy(saga => (saga.Definition, saga.Status, saga.Step, saga.Direction, saga.Error!.Code))
+            .GroupBy(saga => (saga.Definition, saga.Status, saga.Step, saga.Direction, saga.Error!.Code, saga.JobStatus is null))
             .Select(group => (Sagas: group, First: group.MinBy(saga => saga.UpdatedAt)!))
             .Select(group => new SagaProblem
             {
@@ -143,6 +169,7 @@ internal sealed class OverviewReader(
                 HasMore = sagas.Count > records.Count,
                 Id = group.First.Id,
                 Since = group.First.UpdatedAt,
+                IsJob = group.First.JobStatus is not null,
             });
     }
 

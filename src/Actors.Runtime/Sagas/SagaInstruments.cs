@@ -13,7 +13,7 @@ public static class SagaInstruments
 
     private static readonly TimeSpan OverdueAge = TimeSpan.FromHours(1);
     private static readonly Meter Meter = new(MeterName);
-    private static readonly ConcurrentDictionary<(string Definition, SagaStatus Status), long> Counts = [];
+    private static readonly ConcurrentDictionary<(string Definition, SagaStatus Status), Measurement<long>> Counts = [];
     private static readonly Counter<long> Starts = Meter.CreateCounter<long>("actors.saga.starts", "{saga}", "Sagas started.");
     private static readonly Counter<long> Ends = Meter.CreateCounter<long>("actors.saga.ends", "{saga}", "Sagas ended, by status.");
     private static readonly Counter<long> Stuck = Meter.CreateCounter<long>("actors.saga.stuck", "{saga}", "Sagas that became stuck.");
@@ -65,12 +65,14 @@ public static class SagaInstruments
         else Ends.Add(1, Tag(definition), Tag(status));
     }
 
-    internal static void Counted(string definition, SagaStatus status, long sagas) => Counts[(definition, status)] = sagas;
+    /// <summary>The series of sagas have no tag "kind", so that they continue those of earlier releases.</summary>
+    internal static void Counted(string definition, SagaStatus status, long sagas, bool isJob = false) => Counts[(definition, status)] = isJob
+        ? new(sagas, Tag(definition), Tag(status), new("kind", "job"))
+        : new(sagas, Tag(definition), Tag(status));
 
     internal static void Uncounted() => Counts.Clear();
 
-    private static IEnumerable<Measurement<long>> Observe()
-        => Counts.Select(count => new Measurement<long>(count.Value, Tag(count.Key.Definition), Tag(count.Key.Status)));
+    private static IEnumerable<Measurement<long>> Observe() => Counts.Values;
 
     private static KeyValuePair<string, object?> Tag(string definition) => new("definition", definition);
 

@@ -49,6 +49,12 @@ export const Properties = ({ values }) => html`<dl class="properties">
     .map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${value}</dd></div>`)}
 </dl>`;
 
+/**
+ * The context of a saga or a job, such as its tenant.
+ * @param {{ values?: Record<string, string> }} props
+ */
+export const Context = ({ values }) => values && html`<section class="block"><h2>Context</h2><${Properties} values=${values} /></section>`;
+
 /** A field that filters while the user types. The key '/' moves the focus to the first one. */
 export function FilterField({ value = '', label, placeholder = label, onChange }) {
   const [text, setText] = useState(value);

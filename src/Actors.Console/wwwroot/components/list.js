@@ -38,7 +38,7 @@ export function useList(path, filter, seconds) {
 export function ListTable({ list: { path, items, problem, isLoading, showMore, isCut }, columns, empty, children }) {
   return html`
     <${Problem} problem=${problem} />
-    ${problem?.status === 403 && html`<${Granted} area=${path.split('/')[2]} />`}
+    ${problem?.status === 403 && html`<${Granted} area=${path === '/v1/jobs' ? 'sagas' : path.split('/')[2]} />`}
     ${isLoading ? html`<${Loading} />` : items.length === 0 ? !problem && (isCut ? unsearched : empty) : html`
       <div class="scroll"><table><thead><tr>${columns}</tr></thead><tbody>${items.map(children)}</tbody></table></div>
       ${showMore ? html`<button type="button" class="more" onClick=${showMore}>Show more</button>`

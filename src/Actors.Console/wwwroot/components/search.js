@@ -8,7 +8,7 @@ import { Icon } from './icons.js';
 
 const typingPause = 150;
 const resultsMax = 6;
-const pages = ['overview', 'locks', 'leaders', 'sagas', 'entities', 'schedules', 'events', 'cluster'];
+const pages = ['overview', 'locks', 'leaders', 'sagas', 'jobs', 'entities', 'schedules', 'events', 'cluster'];
 
 export const Search = () => html`<${Dialog} name="search" label="Search"><${SearchBox} /><//>`;
 
@@ -61,9 +61,11 @@ function useResults(prefix) {
   const groups = items(useData(path('/v1/groups'), 60));
   const entities = useAllData(prefix ? types.map(({ type }) => path(`/v1/entities/${encode(type)}`, { view: 'summary' })) : [], 60).flatMap(items);
   const sagas = items(useData(path('/v1/sagas'), 60));
+  const jobs = items(useData(path('/v1/jobs'), 60));
   const matchingPages = pages.filter(page => page.includes(prefix.toLowerCase()));
   return [
     ...sagas.map(saga => result('Saga', `${saga.definition} / ${saga.id}`, saga.status, link('sagas', [saga.definition, saga.id]))),
+    ...jobs.map(job => result('Job', `${job.name} / ${job.id}`, job.status, link('jobs', [job.name, job.id]))),
     ...locks.map(lock => result('Lock', lock.name, lock.holders[0]?.owner ?? 'free', link('locks', [lock.name]))),
     ...roles.map(role => result('Role', role.role, role.leader ?? 'no leader', link('leaders', [role.role]))),
     ...groups.map(group => result('Group', group.group, `${group.members.length} members`, link('leaders', ['groups', group.group]))),

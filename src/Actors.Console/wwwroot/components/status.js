@@ -51,6 +51,18 @@ export function StatusRow({ statuses, label, max = 9 }) {
   </span>`;
 }
 
+export const jobStatuses = {
+  failed: 'attention',
+  retrying: 'waiting',
+  running: 'active',
+  scheduled: 'pending',
+  succeeded: 'done',
+  cancelled: 'stopped',
+};
+
+/** @param {{ status: string }} props */
+export const JobStatus = ({ status }) => html`<${Status} status=${jobStatuses[status] ?? 'none'}>${status}<//>`;
+
 const sagaStatuses = {
   running: 'active',
   waiting: 'waiting',

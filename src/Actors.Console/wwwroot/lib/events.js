@@ -109,6 +109,7 @@ function pathOf(kind) {
 function onEvents(events) {
   recentEvents.set([...events.toReversed(), ...recentEvents.get()].slice(0, recentMax));
   refresh('/v1/overview');
+  if (events.some(event => event.kind.startsWith('saga/'))) refresh('/v1/jobs');
   for (const path of new Set(events.map(event => pathOf(event.kind)))) refresh(path);
 }
 

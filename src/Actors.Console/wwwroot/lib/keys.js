@@ -9,7 +9,7 @@ export const openDialog = observable(null);
 /** Whether shortcuts of a single character are on. Users of speech input turn them off. */
 export const hasShortcuts = observable(recall('actors.shortcuts') !== 'off');
 
-const pages = { o: 'overview', l: 'locks', r: 'leaders', s: 'sagas', e: 'entities', d: 'schedules', v: 'events', c: 'cluster' };
+const pages = { o: 'overview', l: 'locks', r: 'leaders', s: 'sagas', b: 'jobs', e: 'entities', d: 'schedules', v: 'events', c: 'cluster' };
 const pageKeyTimeout = 1500;
 let lastG = 0;
 

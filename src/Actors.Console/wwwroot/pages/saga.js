@@ -1,5 +1,5 @@
 import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall, CopyButton } from '../components/controls.js';
+import { ActionButton, ApiCall, Context, CopyButton } from '../components/controls.js';
 import { Loading } from '../components/feedback.js';
 import { Json } from '../components/json.js';
 import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
@@ -11,9 +11,9 @@ import { Status, sagaStatus } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
 import { readTypedJson, writeJson } from '../lib/json.js';
 import { useRefusal } from '../lib/rights.js';
-import { encode, link } from '../lib/route.js';
+import { encode, link, navigate } from '../lib/route.js';
 import { Since, Time, duration } from '../lib/time.js';
-import { html } from '../lib/ui.js';
+import { html, useEffect } from '../lib/ui.js';
 import { PurgeSaga } from './purge-actions.js';
 
 const invalid = Symbol('invalid');
@@ -35,6 +35,13 @@ export function Saga({ definition, id }) {
   const refusal = useRefusal(`sagas:read:${definition}/${id}`);
   const history = useData(refusal ? null : `${path}/history`, 2).data?.items;
   const planned = useData(`${path}/plan`, 2);
+  const isJob = Boolean(saga?.jobStatus);
+
+  // Locks, schedules and events know a job only by its saga, and link to this page.
+  useEffect(() => {
+    if (isJob) navigate(link('jobs', [definition, id]), { replace: true });
+  }, [isJob]);
+  if (isJob) return html`<${Loading} />`;
   if (!saga) return html`<${NoDetails} kind=${`Saga ${definition}`} name=${id} problem=${problem} />`;
   const { status, text: statusText } = sagaStatus(saga);
   const isFinal = finalStatuses.includes(saga.status);
@@ -58,6 +65,7 @@ export function Saga({ definition, id }) {
     ${planned.problem?.status === 404 && !saga.purged && html`<p class="soft">This version of the server does not have the saga's definition, so later steps are not shown.</p>`}
     ${refusal ? html`<p class="soft">You may not read the steps and data of this saga. ${refusal}</p>` : !saga.purged && html`
       ${plan && history ? html`<${SagaSteps} saga=${saga} plan=${plan} history=${history} />` : html`<${Loading} />`}
+      <${Context} values=${saga.context} />
       ${saga.input !== undefined && html`<section class="block"><h2>Input</h2><${Json} value=${saga.input} /></section>`}`}
     ${saga.error?.code !== 'child-stuck' && html`<${SagaChildren} saga=${saga} />`}
     ${history && html`<${History} items=${history} />`}

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
@@ -19,6 +20,9 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         $"These conditions would have to be checked on more than {ScannedMax} sagas. "
         + "Add a definition, status, prefix or tag, or list the sagas page by page.");
 
+    private static readonly Refusal TooManyJobsToCheck = Invalid(
+        $"A tag or a code would have to be checked on more than {ScannedMax} jobs. Add a name or a status, or list them page by page.");
+
     public async Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
     {
         HashSet<SagaVersion> unread = [];
@@ -32,8 +36,10 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
 
     public async Task<Page<SagaCount>> CountAsync(ListSagas request, CancellationToken cancellationToken)
     {
-        var search = new SagaSearch(store, request, cancellationToken);
+        var search = await SearchAsync(request, cancellationToken);
         if (RecordListing.Validate(search.Query) is { } refusal) return new Page<SagaCount>([], Refusal: refusal);
+        if (request.IsJob is true) return await CountJobsAsync(request, search, cancellationToken);
+
         var statuses = search.Statuses.IsEmpty ? SagaSearch.All : search.Statuses;
         if (search.FiltersRows)
         {
@@ -45,23 +51,67 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         }
 
         if (!search.Statuses.IsEmpty) return new Page<SagaCount>([.. await Task.WhenAll(statuses.Select(CountOneAsync))]);
-        var counts = await store.AskAsync(one => one.CountByStatusAsync(search.Query, cancellationToken));
+        List<StatusCount> counts = [];
+        foreach (var part in search.Split(search.Query)) counts.AddRange(await store.AskAsync(one => one.CountByStatusAsync(part, cancellationToken)));
         return new Page<SagaCount>([.. statuses.Select(
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
 
         async Task<SagaCount> CountOneAsync(SagaStatus status)
         {
-            var query = search.Query with { Status = WireNames.Of(status) };
-            return new SagaCount(status, await store.AskAsync(one => one.CountAsync(query, cancellationToken)));
+            long count = 0;
+            foreach (var part in search.Split(search.Query with { Status = WireNames.Of(status) }))
+            {
+                count += await store.AskAsync(one => one.CountAsync(part, cancellationToken));
+            }
+
+            return new SagaCount(status, count);
         }
     }
 
     public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
         => new(await catalog.ListAsync(cancellationToken));
 
+    private async Task<SagaSearch> SearchAsync(ListSagas request, CancellationToken cancellationToken)
+        => new(store, request, await FindKindsAsync(request, cancellationToken), cancellationToken);
+
+    /// <summary>Returns the kinds that a request for only jobs or only sagas must read. Null: all that it allows.</summary>
+    private async Task<List<string>?> FindKindsAsync(ListSagas request, CancellationToken cancellationToken)
+    {
+        if (request is not { IsJob: { } isJob, Definition: null }) return null;
+
+        var jobs = await JobIndex.FindJobKindsAsync(store, cancellationToken);
+        if (isJob) return jobs;
+        if (jobs.Count == 0) return null;
+
+        // A saga class can have the name of an earlier job.
+        var all = await JobIndex.FindAllKindsAsync(store, cancellationToken);
+        return [.. all.Except(jobs.Except(registry.Names.Select(SagaKeys.Kind)))];
+    }
+
+    private async Task<Page<SagaCount>> CountJobsAsync(ListSagas request, SagaSearch search, CancellationToken cancellationToken)
+    {
+        Dictionary<JobStatus, long> counts = [];
+        var statuses = request.JobStatus is { } only ? [only] : JobIndex.Statuses;
+        if (request is { Tag: null, Code: null })
+        {
+            foreach (var status in statuses) counts[status] = await JobIndex.CountAsync(store, search.Query, status, cancellationToken);
+        }
+        else
+        {
+            // The store finds rows by one tag only.
+            if (await search.AllAsync(ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyJobsToCheck);
+            await foreach (var status in rows.Select(search.Match).OfType<SagaState>().Select(JobMachine.StatusOf))
+            {
+                counts[status] = counts.GetValueOrDefault(status) + 1;
+            }
+        }
+
+        return new([.. statuses.Select(status => new SagaCount(SagaStatus.Unknown, counts.GetValueOrDefault(status)) { JobStatus = status })]);
+    }
+
     private async Task<Page<SagaDescription>> FindAsync(ListSagas request, HashSet<SagaVersion> unread, CancellationToken cancellationToken)
     {
-        var search = new SagaSearch(store, request, cancellationToken);
+        var search = await SearchAsync(request, cancellationToken);
         if (Validate(request, search) is { } invalid) return Refuse(invalid);
         var order = request.Order switch
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Upgrades;
@@ -8,7 +9,11 @@ namespace Actors.Sagas;
 /// <summary>
 /// Finds the sagas of one request. It chooses an index, and <see cref="Match"/> checks the conditions that the index does not have.
 /// </summary>
-internal sealed class SagaSearch(StoreListings store, ListSagas request, CancellationToken cancellationToken)
+/// <param name="store">The store.</param>
+/// <param name="request">The conditions.</param>
+/// <param name="kinds">The kinds to read, in order, so that a million jobs do not hide ten sagas. Null: all that the request allows.</param>
+/// <param name="cancellationToken">Cancels the reads.</param>
+internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOnlyList<string>? kinds, CancellationToken cancellationToken)
 {
     /// <summary>Up to this many sagas are sorted, if no index has both their condition and their order.</summary>
     internal const int SortedMax = 10_000;
@@ -51,7 +56,12 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     private bool IsTaggedByStep => request is { Step: not null, Statuses: [SagaStatus.Stuck] };
 
     // The store finds rows by one tag only. The step's tag is used first, because few sagas are stuck at a step.
-    private string? Tag => IsTaggedByStep ? SagaFacets.TagOfStep(request.Step!) : UserTag;
+    private string? Tag => IsTaggedByStep ? SagaFacets.TagOfStep(request.Step!) : UserTag ?? JobTag;
+
+    // The other statuses of jobs are statuses of their rows.
+    private string? JobTag => request.JobStatus is JobStatus.Scheduled or JobStatus.Running or JobStatus.Retrying
+        ? SagaFacets.TagOfJobStatus(request.JobStatus.Value)
+        : null;
 
     private string? UserTag => request.Tag is { } tag ? SagaFacets.TagOfUser(tag) : null;
 
@@ -65,6 +75,8 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     {
         if (!row.Key.Key.StartsWith(request.Prefix, StringComparison.Ordinal)) return null;
         if (UserTag is { } tag && !row.Tags.Contains(tag)) return null;
+        if (request.IsJob is { } isJob && row.Tags.Contains(SagaFacets.JobTag) != isJob) return null;
+        if (request.JobStatus is { } status && !row.Tags.Contains(SagaFacets.TagOfJobStatus(status))) return null;
         var state = SagaState.Type.Read(row);
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
@@ -80,7 +92,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
 
         // To find a rare status among the sagas of a common tag, the store would read all of them.
         if (Tag is not null && !Statuses.IsEmpty && await CountAsync(Query, SortedMax) > SortedMax) query = query with { Tag = null };
-        return RecordScans.ByKey(store, query, NamesOf(Statuses), after?.Key, cancellationToken);
+        return ByKey(query, after?.Key);
     }
 
     /// <summary>
@@ -100,15 +112,27 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
         if (Math.Min(byStart, byKey) > max) return null;
         return byStart < byKey
             ? ByStart(RecordOrder.OldestFirst, after: null, RecordQuery.LimitMax)
-            : RecordScans.ByKey(store, Query with { Limit = RecordQuery.LimitMax }, NamesOf(Statuses), after: null, cancellationToken);
+            : ByKey(Query with { Limit = RecordQuery.LimitMax }, after: null);
     }
+
+    /// <summary>Returns the query for each of the kinds to read.</summary>
+    internal IEnumerable<RecordQuery> Split(RecordQuery query) => kinds?.Select(query.In) ?? [query];
+
+    private IAsyncEnumerable<StoredRecord> ByKey(RecordQuery query, RecordKey? after) => Split(query with { After = after })
+        .Where(part => kinds is null || string.CompareOrdinal(part.Kind, after?.Kind) >= 0)
+        .ToAsyncEnumerable()
+        .SelectMany(part => RecordScans.ByKey(store, part, NamesOf(Statuses), part.After, cancellationToken));
 
     private async Task<bool> HasFewByNameAsync()
         => (Tag is not null || request.Prefix.Length > 0) && await CountAsync(Query, SortedMax) <= SortedMax;
 
     /// <summary>The result is exact up to <paramref name="max"/>.</summary>
-    private Task<long> CountAsync(RecordQuery query, int max)
-        => store.AskAsync(one => one.CountAsync(query with { CountMax = max + 1 }, cancellationToken));
+    private async Task<long> CountAsync(RecordQuery query, int max)
+    {
+        long count = 0;
+        foreach (var part in Split(query with { CountMax = max + 1 })) count += await store.AskAsync(one => one.CountAsync(part, cancellationToken));
+        return count;
+    }
 
     /// <summary>Returns null if the request has no time range, or the index is incomplete.</summary>
     private async Task<long?> CountByStartAsync(int max)
@@ -133,9 +157,15 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
         {
             var query = StartQuery(Kinds with { Limit = limit, BytesMax = RecordPage.BytesMax }, order);
             if ((last ?? after) is { } position) query = query.Continue(position);
-            var indexed = await store.AskAsync(one => one.Starts!.ListAsync(query, cancellationToken));
-            var others = new RecordPage([.. _unindexed!.Where(query.Matches)], HasMore: false);
-            return RecordPage.Merge([indexed, others], order, query.Records);
+            List<RecordPage> pages = [new([.. _unindexed!.Where(query.Matches)], HasMore: false)];
+            foreach (var part in Split(query.Records.SharedBy(Math.Max(1, kinds?.Count ?? 1))))
+            {
+                // The place to continue at can be that of another kind.
+                var ofKind = query with { Records = part with { After = query.Records.After } };
+                pages.Add(await store.AskAsync(one => one.Starts!.ListAsync(ofKind, cancellationToken)));
+            }
+
+            return RecordPage.Merge(pages, order, query.Records);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class SagaStatusMonitor(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        foreach (var definition in registry.Names) SagaInstruments.Begin(definition);
+        foreach (var definition in registry.Names.Concat(registry.Jobs.Names)) SagaInstruments.Begin(definition);
         return RepeatAsync(CountAsync, Period, stoppingToken);
     }
 
@@ -31,7 +31,7 @@ internal sealed class SagaStatusMonitor(
 
     private async Task CountAsync(CancellationToken stopping)
     {
-        string[] definitions = [.. await catalog.NamesAsync(stopping).ConfigureAwait(false)];
+        string[] definitions = [.. await catalog.NamesAsync(stopping).ConfigureAwait(false), .. registry.Jobs.Names];
         if (definitions.Length == 0 && _known.Count == 0) return;
         foreach (var definition in definitions) SagaInstruments.Begin(definition);
         var counts = await grains.GetGrain<ISagaCensusGrain>("0").CountAsync(stopping).ConfigureAwait(false);
@@ -41,9 +41,11 @@ internal sealed class SagaStatusMonitor(
         _known.UnionWith(definitions.Concat(counts.Select(count => count.Kind[SagaKeys.KindPrefix.Length..])));
         foreach (var definition in _known)
         {
+            var isJob = registry.Jobs.Names.Contains(definition);
             foreach (var status in SagaSearch.Unfinished)
             {
-                SagaInstruments.Counted(definition, status, found.GetValueOrDefault((SagaKeys.Kind(definition), WireNames.Of(status))));
+                var count = found.GetValueOrDefault((SagaKeys.Kind(definition), WireNames.Of(status)));
+                SagaInstruments.Counted(definition, status, count, isJob);
             }
         }
     }

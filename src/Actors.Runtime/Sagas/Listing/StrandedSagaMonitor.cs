@@ -39,7 +39,8 @@ internal sealed partial class StrandedSagaMonitor(
 
             var stranded = found.Describe(sagas, registry);
             var count = stranded.HasMore ? $"at least {stranded.Count}" : $"{stranded.Count}";
-            LogStranded(Logger, stranded.Version, stranded.Definition, count, stranded.Id, stranded.Remedy);
+            if (stranded.IsJob) LogStrandedJobs(Logger, stranded.Definition, count, stranded.Id, stranded.Remedy);
+            else LogStranded(Logger, stranded.Version, stranded.Definition, count, stranded.Id, stranded.Remedy);
         }
 
         _isStart = false;
@@ -50,4 +51,7 @@ internal sealed partial class StrandedSagaMonitor(
         Message = "Unfinished sagas whose steps this build lacks, of version {Version} of '{Definition}': {Count}. "
             + "One is '{Id}'. {Remedy}")]
     private static partial void LogStranded(ILogger logger, int version, string definition, string count, string id, string remedy);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Jobs '{Job}' whose class this build lacks: {Count}. One is '{Id}'. {Remedy}")]
+    private static partial void LogStrandedJobs(ILogger logger, string job, string count, string id, string remedy);
 }

@@ -1,0 +1,65 @@
+using System.Text.Json.Nodes;
+using static Actors.Cli.Nouns.Place;
+
+namespace Actors.Cli.Nouns;
+
+/// <summary>The noun <c>job</c>.</summary>
+internal static class JobVerbs
+{
+    private static readonly Part Why = new(Text, "reason", "Why, for the audit event.");
+    private static readonly Part Version = new(IfMatch, "version", "Only if this is still the version.");
+
+    internal static IReadOnlyList<Part> Filters { get; } =
+    [
+        new(Query, "name", "Only jobs with this name."),
+        new(Query, "prefix", "Only jobs whose id begins with this."),
+        new(Query, "code", "Only jobs whose error has this code."),
+        new(Query, "tag", "Only jobs with this tag."),
+    ];
+
+    internal static Noun Noun { get; } = new(
+        "job",
+        "Jobs: background work that is retried until it succeeds.",
+        [new("NAME", "name", "/jobs?order=newest"), new("ID", "id", "/jobs?name={NAME}")],
+        "name id status percent=progress.percent attempts error=error.code due=dueAt next=nextAttemptAt",
+        new("list", "Lists jobs.", "GET /jobs",
+        [
+            .. Filters,
+            new(Query, "status", "Only jobs with this status.") { Words = ["scheduled", "running", "retrying", "succeeded", "failed", "cancelled"] },
+            new(Query, "order", "Sorts by name and id, or the newest first. [default: id]") { Words = ["id", "newest"] },
+        ]) { Items = "items" },
+        new("count", "Counts jobs by status.", "GET /jobs/count", Filters),
+        new("get", "Shows a job with its input, context, progress and error.", "GET /jobs/{NAME}/{ID}") { View = Show },
+        new(
+            "enqueue",
+            "Enqueues a job. Can be repeated with the same input.",
+            "PUT /jobs/{NAME}/{ID}",
+            new(Seconds, "delay", "How long from now it runs, such as 2h.", "delaySeconds"),
+            new(Text, "at", "When it runs, such as 2026-12-21T08:00:00Z."),
+            new(Words, "tags", "Its tags, separated by spaces."))
+        {
+            Json = "input",
+            View = Show,
+        },
+        new(
+            "retry",
+            "Runs a job now that has failed, or that waits for its time or its next attempt.",
+            "POST /jobs/{NAME}/{ID}/actions/retry",
+            new(Json, "input", "Another input as JSON, or its file."),
+            Why,
+            Version) { View = Show },
+        new("cancel", "Cancels a job. If it runs, its token is signalled.", "POST /jobs/{NAME}/{ID}/actions/cancel", Why, Version)
+        {
+            View = Show,
+        });
+
+    /// <summary>Puts the error and the progress on one line each, without JSON's escapes.</summary>
+    private static JsonNode Show(JsonNode answer)
+    {
+        if (answer.DeepClone() is not JsonObject job) return answer;
+
+        if (job["error"] is JsonObject error) job["error"] = $"{error["code"]}: {error["detail"]}";
+        if (job["progress"] is JsonObject progress) job["progress"] = $"{progress["percent"]}% {progress["message"]}".TrimEnd();
+        return job;
+    }
+}

@@ -1,0 +1,101 @@
+import { confirmAction } from '../components/action-dialog.js';
+import { ActionButton, ApiCall, Context, Properties } from '../components/controls.js';
+import { Json } from '../components/json.js';
+import { DetailsHeader, NoDetails } from '../components/layout.js';
+import { JobStatus } from '../components/status.js';
+import { execute, useData } from '../lib/data.js';
+import { readTypedJson, writeJson } from '../lib/json.js';
+import { useRefusal } from '../lib/rights.js';
+import { encode, link } from '../lib/route.js';
+import { Time } from '../lib/time.js';
+import { html } from '../lib/ui.js';
+
+/**
+ * @typedef {object} JobBody
+ * @property {string} name
+ * @property {string} id
+ * @property {string} status
+ * @property {number} version
+ * @property {string} enqueuedAt
+ * @property {string} [nextAttemptAt]
+ * @property {{ code: string, detail: string }} [error]
+ * @property {{ percent: number, message?: string }} [progress]
+ * @property {unknown} [input]
+ */
+
+const finalStatuses = ['succeeded', 'cancelled'];
+
+/**
+ * A job: how far it is, its data, and what an operator can do.
+ * @param {{ name: string, id: string }} props
+ */
+export function Job({ name, id }) {
+  const path = `/v1/jobs/${encode(name)}/${encode(id)}`;
+  const { data: job, problem } = useData(path, 1);
+  const refusal = useRefusal(`sagas:read:${name}/${id}`);
+  if (!job) return html`<${NoDetails} kind=${`Job ${name}`} name=${id} problem=${problem} />`;
+  const isFinal = finalStatuses.includes(job.status);
+  const time = (/** @type {string | undefined} */ at) => at && html`<${Time} at=${at} />`;
+  const facts = {
+    Enqueued: time(job.enqueuedAt),
+    Due: job.dueAt === job.enqueuedAt ? undefined : time(job.dueAt),
+    'Failed attempts': job.attempts || undefined,
+    'Next attempt': time(job.nextAttemptAt),
+    [isFinal ? 'Ended' : 'Failed']: isFinal || job.status === 'failed' ? time(job.updatedAt) : undefined,
+  };
+  return html`
+    <${DetailsHeader} kind=${html`Job <a href=${link('jobs', [], { name })}>${name}</a>`} name=${id}
+      status=${html`<${JobStatus} status=${job.status} />`}>${!isFinal && html`<${Actions} path=${path} job=${job} />`}<//>
+    ${job.tags && html`<p class="tags">${job.tags.map(tag => html`<a key=${tag} href=${link('jobs', [], { tag })}>${tag}</a>`)}</p>`}
+    ${job.error && html`<p class=${`error is-${job.status === 'failed' ? 'attention' : 'waiting'}`}>
+      <b>${job.error.code}</b> ${job.error.detail}</p>`}
+    ${job.progress && html`<p class="job-progress"><progress aria-label="Progress" max="100" value=${job.progress.percent}></progress>
+      <span>${job.progress.percent}% ${job.progress.message}</span></p>`}
+    <${Properties} values=${facts} />
+    ${job.purged && html`<p class="soft">This job was purged. Its input, context and error are gone.</p>`}
+    ${refusal && html`<p class="soft">You may not read the data of this job. ${refusal}</p>`}
+    <${Context} values=${job.context} />
+    ${job.input !== undefined && html`<section class="block"><h2>Input</h2><${Json} value=${job.input} /></section>`}
+    <${ApiCall} path=${path} />`;
+}
+
+/** @param {{ path: string, job: JobBody }} props */
+function Actions({ path, job }) {
+  const shown = job.input === undefined ? undefined : writeJson(job.input, 2);
+  const isRestored = job.error?.code === 'restored';
+  const act = (/** @type {string} */ verb, /** @type {object} */ body) =>
+    execute('POST', `${path}/actions/${verb}`, body, { 'If-Match': `"${job.version}"` });
+  const retry = () => confirmAction({
+    title: `Retry ${job.id}`,
+    text: html`<p>The job runs now, and gets all its attempts again.</p>
+      ${isRestored && html`<p>It may have run in the time that a restore has lost. Check that first.</p>`}`,
+    fields: shown && job.status === 'failed' && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${shown}</textarea></label>`,
+    reason: 'optional',
+    button: 'Retry',
+    run: async ({ reason, input }) => {
+      let edited;
+      try {
+        edited = input === undefined || input === shown ? undefined : readTypedJson(input);
+      } catch {
+        return { problem: { title: 'This is not valid JSON.' } };
+      }
+
+      return act('retry', { reason: reason || undefined, input: edited });
+    },
+    done: 'The job is retried.',
+  });
+  const cancel = () => confirmAction({
+    title: `Cancel ${job.id}`,
+    text: html`<p>The job is not tried again. If it runs, it is asked to stop, and can still succeed. Nothing is undone.</p>`,
+    reason: 'optional',
+    button: 'Cancel job',
+    isDangerous: true,
+    run: ({ reason }) => act('cancel', { reason: reason || undefined }),
+    done: 'The cancellation is stored.',
+  });
+  const needs = `sagas:operate:${job.name}/${job.id}`;
+  return html`
+    ${job.status === 'failed' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
+    ${job.nextAttemptAt && html`<${ActionButton} needs=${needs} onClick=${retry}>Run now…<//>`}
+    <${ActionButton} needs=${needs} onClick=${cancel}>Cancel…<//>`;
+}

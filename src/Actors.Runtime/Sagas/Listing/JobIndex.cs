@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Actors.Jobs;
+using Actors.Storage;
+
+namespace Actors.Sagas;
+
+/// <summary>Tells jobs from sagas by the tags of their rows, also if no silo has their class any more.</summary>
+internal static class JobIndex
+{
+    internal static readonly ImmutableArray<JobStatus> Statuses = [.. Enum.GetValues<JobStatus>().Skip(1)];
+
+    /// <summary>The greatest key that the store accepts.</summary>
+    private static readonly string LastKey = string.Concat(Enumerable.Repeat("\U0010FFFF", 128));
+
+    /// <summary>Returns the kinds that have jobs, in order. It reads one row of each.</summary>
+    internal static Task<List<string>> FindJobKindsAsync(StoreListings store, CancellationToken cancellationToken)
+        => FindKindsAsync(store, SagaFacets.JobTag, cancellationToken);
+
+    /// <summary>Returns the kinds of sagas and jobs, in order.</summary>
+    internal static Task<List<string>> FindAllKindsAsync(StoreListings store, CancellationToken cancellationToken)
+        => FindKindsAsync(store, tag: null, cancellationToken);
+
+    internal static Task<long> CountAsync(StoreListings store, RecordQuery jobs, JobStatus status, CancellationToken cancellationToken)
+        => store.AskAsync(one => one.CountAsync(jobs with { Tag = SagaFacets.TagOfJobStatus(status) }, cancellationToken));
+
+    private static async Task<List<string>> FindKindsAsync(StoreListings store, string? tag, CancellationToken cancellationToken)
+    {
+        List<string> kinds = [];
+        var query = SagaSearch.Everything with { Tag = tag, Limit = 1, EmptiesUndecryptable = true };
+        while (await store.AskAsync(one => one.PageAsync(query, cancellationToken)) is { Records: [var first, ..] })
+        {
+            kinds.Add(first.Key.Kind);
+            query = query with { After = RecordKey.Create(first.Key.Kind, LastKey) };
+        }
+
+        return kinds;
+    }
+}
