@@ -24,3 +24,4 @@ await import('./sign-in.js');
 await import('./doubt.js');
 await import('./undecided.js');
 await import('./family.js');
+await import('./jobs.js');

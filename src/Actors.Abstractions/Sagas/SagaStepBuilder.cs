@@ -264,8 +264,7 @@ public sealed class SagaStepBuilder<TInput>
     /// <param name="name">The limit's name. All steps and jobs that use it share the limit, and must give the same number.</param>
     /// <param name="perSecond">The most calls in any second. 1 to 10,000.</param>
     /// <exception cref="InvalidOperationException">The name or the number is invalid, or the step already has a limit.</exception>
-    public SagaStepBuilder<TInput> RateLimit(string name, int perSecond)
-        => With(Limits.WithRate($"The step '{_plan.Name}'", name, perSecond));
+    public SagaStepBuilder<TInput> RateLimit(string name, int perSecond) => With(Limits.WithRate(_plan.Name, name, perSecond));
 
     /// <summary>
     /// Sets how long the target of the step and of its undo remembers an idempotency key, such as 24 hours for a payment provider. A call

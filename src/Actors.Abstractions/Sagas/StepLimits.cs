@@ -21,11 +21,8 @@ internal readonly record struct StepLimits(int? ConcurrencyMax, TimeSpan? KeyLif
             $"The step '{step}' has a KeyLifetime of {lifetime}. Use 1 s to {HttpCommandRules.KeyLifetimeMax.Days} days.");
     }
 
-    /// <param name="owner">Who declares the limit, such as "The step 'charge'".</param>
-    /// <param name="name">The limit's name.</param>
-    /// <param name="perSecond">The limit's number.</param>
-    /// <exception cref="InvalidOperationException">The name is invalid, the number is out of range, or there is a limit already.</exception>
-    internal StepLimits WithRate(string owner, string name, int perSecond)
+    /// <exception cref="InvalidOperationException">The name or the number is invalid, or there is a limit already.</exception>
+    internal StepLimits WithRate(string step, string name, int perSecond)
     {
         ArgumentNullException.ThrowIfNull(name);
         var fault = (Names.Validate("rate limit name", name), RateLimit) switch
@@ -35,7 +32,8 @@ internal readonly record struct StepLimits(int? ConcurrencyMax, TimeSpan? KeyLif
             _ when perSecond is < 1 or > PerSecondMax => $"has a rate limit of {perSecond} a second. Use 1 to {PerSecondMax}.",
             _ => null,
         };
-        return fault is null ? this with { RateLimit = new(name, perSecond) } : throw new InvalidOperationException($"{owner} {fault}");
+        if (fault is null) return this with { RateLimit = new(name, perSecond) };
+        throw new InvalidOperationException($"The step '{step}' {fault}");
     }
 
     internal SagaCommand AddTo(SagaCommand command)

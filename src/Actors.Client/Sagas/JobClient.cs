@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Actors.Sagas;
 
@@ -48,6 +49,35 @@ public sealed class JobClient
         return new JobHandle(_sagas.Get(name, id));
     }
 
+    /// <summary>Returns one page of jobs, without their inputs. Only a page without a cursor is the last one.</summary>
+    /// <example>
+    /// <code>
+    /// Page&lt;JobDescription&gt; failed = await actors.Jobs.ListAsync(new() { Name = "letter", Status = JobStatus.Failed });
+    /// </code>
+    /// </example>
+    /// <exception cref="ActorsException">The request is invalid, or the call failed.</exception>
+    public async Task<Page<JobDescription>> ListAsync(ListJobs request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var page = await _sagas.ListAsync(request.ToSagas(), cancellationToken).ConfigureAwait(false);
+        return new Page<JobDescription>([.. page.Items.Select(saga => JobDescription.Of(saga) ?? throw NotUpgraded())], page.NextCursor);
+    }
+
+    /// <summary>Counts the jobs that match. The request's order, cursor and limit are ignored.</summary>
+    /// <exception cref="ActorsException">The request is invalid, or the call failed.</exception>
+    public async Task<long> CountAsync(ListJobs request, CancellationToken cancellationToken = default)
+        => (await CountByStatusAsync(request, cancellationToken).ConfigureAwait(false)).Values.Sum();
+
+    /// <summary>Counts the jobs that match, for each status. The request's order, cursor and limit are ignored.</summary>
+    /// <exception cref="ActorsException">The request is invalid, or the call failed.</exception>
+    public async Task<ImmutableSortedDictionary<JobStatus, long>> CountByStatusAsync(
+        ListJobs request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var counts = await _sagas.CountByStatusAsync(request.ToSagas(), cancellationToken).ConfigureAwait(false);
+        return counts.ToImmutableSortedDictionary(count => count.JobStatus ?? throw NotUpgraded(), count => count.Count);
+    }
+
     /// <param name="request">The job.</param>
     /// <param name="at">The time that the caller has named, or null. A delay gives another time in each repeat.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -63,6 +93,10 @@ public sealed class JobClient
         var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id.";
         throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
     }
+
+    /// <summary>A silo without jobs ignores the conditions about them, and answers with sagas.</summary>
+    private static ActorsException NotUpgraded() => new(
+        new Refusal(ActorsErrorCode.Unavailable, "A silo of a release without jobs has answered. Finish the upgrade, and try again."));
 
     /// <summary>Returns why the job with the same id and input will not do what this caller asks for, or null.</summary>
     private static string? FindDifference(JobDescription first, DateTimeOffset? at)

@@ -13,7 +13,7 @@ internal static class EventSourceRetry
 
     private static readonly object Allowed = new();
 
-    /// <summary>Marks a request for a stream that the application has mapped itself.</summary>
+    /// <summary>Marks a request as one for a stream, although its endpoint does not declare that.</summary>
     internal static void Allow(HttpContext context) => context.Items[Allowed] = null;
 
     /// <summary>An EventSource bypasses caches. Other readers, such as the command line, can read a problem and need it.</summary>

@@ -37,13 +37,19 @@ public sealed class ConsoleTests
 
         await using var cluster = await SiloCluster.StartAsync(3, (_, actors) => actors
             .AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly)
-            .AddEntity<Parcel>().AddEntity<Carrier>().AddEntity<MailServer>().AddSaga<ShipParcel>()
+            .AddEntity<Parcel>().AddEntity<Carrier>().AddEntity<MailServer>().AddSaga<ShipParcel>().AddJob<ImportContacts>()
             .Services.Configure<OutboundOptions>(options => options.Allow = ["127.0.0.1"]));
         await using var frontEnd = Create(cluster, builder => builder.Services.AddSubscriber<Pager>("page-on-call", options => options.On("role", "leader-resigned").Attempts = 1));
         frontEnd.MapPost("/test/kill-silo", async () =>
         {
             await cluster.KillAsync();
             await cluster.RecordLossAsync();
+            return Results.NoContent();
+        });
+        frontEnd.MapPut("/test/jobs/{id}", async (ActorsClient actors, string id, string path) =>
+        {
+            using var tenant = ActorsContext.Set("tenant", "<u>acme");
+            await actors.Jobs.EnqueueAsync(new ContactFile(path), new() { Id = id, Tags = ["tenant:acme"] });
             return Results.NoContent();
         });
         await frontEnd.StartAsync(Cancel);

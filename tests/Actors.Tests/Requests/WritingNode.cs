@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Actors.Jobs;
 using Actors.Requests;
 using Actors.Tests.Sagas;
 using Actors.Tests.Security;
@@ -31,7 +32,8 @@ public sealed class WritingNode : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await _node.InitializeAsync(actors => actors.AddEntity<Alarm>(), silo => silo.Configuration["Actors:Defaults"] = Defaults);
+        await _node.InitializeAsync(
+            actors => actors.AddEntity<Alarm>().AddJob<Chore>(), silo => silo.Configuration["Actors:Defaults"] = Defaults);
         await OkAsync("PUT saga-definitions/wait/versions/1", "{'input':{},'steps':[{'name':'z','delaySeconds':3600}]}");
     }
 
@@ -56,6 +58,7 @@ public sealed class WritingNode : IAsyncLifetime
         await OkAsync($"PUT entities/document/{name}", "{'a':1}");
         await OkAsync($"POST entities/counter/{name}/commands/add", "{'amount':1}");
         await OkAsync($"PUT sagas/wait/{name}", "{'input':{}}");
+        await OkAsync($"PUT jobs/chore/{name}", "{'input':{},'delaySeconds':3600}");
         await OkAsync($"PUT schedules/{name}", Schedule);
         await OkAsync($"PUT subscriptions/{name}", Subscription);
     }
@@ -64,13 +67,18 @@ public sealed class WritingNode : IAsyncLifetime
     internal async Task<List<string>> DescribeAllAsync(string name)
     {
         List<string> all = [];
-        foreach (var kind in "locks roles entities/document entities/counter sagas/wait schedules subscriptions".Split(' '))
+        foreach (var kind in "locks roles entities/document entities/counter sagas/wait jobs/chore schedules subscriptions".Split(' '))
         {
             var (status, body) = await SendAsync($"GET {kind}/{name}", body: null);
             all.Add($"{kind}: {status} {body!["version"]} {body["state"]?.ToJsonString()} {body["status"]} {body["leader"]}");
         }
 
         return all;
+    }
+
+    internal sealed class Chore : IJob<Chore>
+    {
+        public Task RunAsync(Chore input, JobContext job, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }
 
@@ -83,7 +91,8 @@ internal sealed record WritingRoute(string Name, string Method, string Pattern, 
         "{type}" => Name == "ExecuteCommand" ? "counter" : "document",
         "{command}" => "add",
         "{definition}" => "wait",
-        "{verb}" => "pause",
+        "{name}" when Name is "EnqueueJob" or "ActOnJob" => "chore",
+        "{verb}" => Name == "ActOnJob" ? "cancel" : "pause",
         "{version}" => "1",
         ['{', ..] => name,
         _ => part,

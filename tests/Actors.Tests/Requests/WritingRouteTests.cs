@@ -14,6 +14,7 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
     [
         "AcquireLock", "OpenSession", "PutDocument", "PatchDocument", "DeleteDocument", "ExecuteCommand", "ExecuteBatch", "ActOnTimer",
         "ActOnSaga", "ActOnSagas", "ActOnSchedule", "ActOnSubscription", "PurgeEntity", "PurgeSaga", "PurgeSagas", "PurgeTag",
+        "ActOnJob", "RetryJobs",
     ];
 
     private static readonly string[] SafeToRepeat =
@@ -21,7 +22,7 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
         // They set a state.
         "SignIn", "Campaign", "Proclaim", "SetRolePolicy", "RenewLock", "ConvertLock", "SetLockPermits", "HeartbeatMember", "RenewSession",
         "PutSubscription", "PutSchedule", "PutSagaDefinition", "StartSaga", "SignalSaga", "PublishServiceKey", "AddDatabase",
-        "DrainDatabase", "ResumeStore",
+        "DrainDatabase", "ResumeStore", "EnqueueJob",
 
         // They remove something.
         "SignOut", "Resign", "ReleaseLock", "LeaveGroup", "EndSession", "DeleteSubscription", "DeleteSchedule", "DeleteSagaDefinition",

@@ -41,6 +41,15 @@ public sealed class JobBuilder<TInput>
         return this;
     }
 
+    /// <summary>Limits how many attempts begin in a second, over the whole cluster. Waiting uses no attempt and no timeout.</summary>
+    /// <inheritdoc cref="SagaStepBuilder{TInput}.RateLimit" path="/param"/>
+    /// <exception cref="InvalidOperationException">The name or the number is invalid, or the job already has a limit.</exception>
+    public JobBuilder<TInput> RateLimit(string name, int perSecond)
+    {
+        _run.RateLimit(name, perSecond);
+        return this;
+    }
+
     /// <summary>Sets how long an attempt may take. Then its token is signalled, and it is retried. 10 ms to 1 h. Default: 1 h.</summary>
     public JobBuilder<TInput> Timeout(TimeSpan timeout)
     {

@@ -51,6 +51,9 @@ public sealed record JobDescription
     /// <summary>Whether the job has succeeded or was cancelled. A job that has failed can still be retried.</summary>
     public bool IsFinal => Status is JobStatus.Succeeded or JobStatus.Cancelled;
 
+    /// <summary>The version of the job's saga, which an action can name as its condition.</summary>
+    internal long Version { get; init; }
+
     /// <summary>Returns null if the saga is no job.</summary>
     internal static JobDescription? Of(SagaDescription saga) => saga.JobStatus is not { } status ? null : new JobDescription
     {
@@ -68,6 +71,7 @@ public sealed record JobDescription
         Error = saga.Error is { } error ? new JobError(error.Code, error.Detail) : null,
         Progress = saga.Progress,
         IsPurged = saga.IsPurged,
+        Version = saga.Version,
     };
 }
 

@@ -20,7 +20,7 @@ export const shortcuts = [
   ['j  k', 'Next or previous row'],
   ['Enter', 'Open the row'],
   ['Esc', 'Close the details'],
-  ['g then o l r s e d v c', 'Go to Overview, Locks, Leaders, Sagas, Entities, Schedules, Events or Cluster'],
+  ['g then o l r s b e d v c', 'Go to Overview, Locks, Leaders, Sagas, Jobs, Entities, Schedules, Events or Cluster'],
   ['t', 'Switch between exact and relative times'],
   ['?', 'Show this help'],
 ];

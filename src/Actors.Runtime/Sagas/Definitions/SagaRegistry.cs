@@ -39,7 +39,6 @@ internal sealed partial class SagaRegistry
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
         faults.AddRange(_superseded.Keys.Select(ExplainSuperseded).OfType<string>());
-        faults.AddRange(SharedRateLimits.FindConflicts(_definitions.Values.Concat(_superseded.Values).Select(entry => entry.Blueprint)));
         var findings = _definitions.Values.Concat(_superseded.Values).SelectMany(entry => Check(entry.Class, entry.Blueprint)).ToList();
         Faults = [.. faults, .. findings.Where(finding => finding.IsFault).Select(finding => finding.Text)];
         var absent = _definitions.Values.Concat(_superseded.Values).SelectMany(one => missing?.Explain(one.Class, one.Blueprint) ?? []);
@@ -54,6 +53,7 @@ internal sealed partial class SagaRegistry
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
         foreach (var job in Jobs.All) _definitions.Add((job.Blueprint.Plan.Definition, job.Blueprint.Plan.Version), job);
+        Faults = Faults.AddRange(SharedRateLimits.FindConflicts(_definitions.Values.Concat(_superseded.Values).Select(one => one.Blueprint)));
         Classes = [.. Plans.Select(entry => new SagaVersion(entry.Plan.Definition, entry.Plan.Version, entry.Plan.Hash))];
         RecordType = SagaState.Type with { FindBreach = change => SagaInvariants.FindViolation(change, PlanOf(change.Before.State)) };
     }

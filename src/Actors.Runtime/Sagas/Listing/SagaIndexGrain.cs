@@ -72,7 +72,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         => new(await catalog.ListAsync(cancellationToken));
 
     private async Task<SagaSearch> SearchAsync(ListSagas request, CancellationToken cancellationToken)
-        => new(store, request, await FindKindsAsync(request, cancellationToken), cancellationToken);
+        => new(store, request, cancellationToken) { OnlyKinds = await FindKindsAsync(request, cancellationToken) };
 
     /// <summary>Returns the kinds that a request for only jobs or only sagas must read. Null: all that it allows.</summary>
     private async Task<List<string>?> FindKindsAsync(ListSagas request, CancellationToken cancellationToken)

@@ -9,11 +9,7 @@ namespace Actors.Sagas;
 /// <summary>
 /// Finds the sagas of one request. It chooses an index, and <see cref="Match"/> checks the conditions that the index does not have.
 /// </summary>
-/// <param name="store">The store.</param>
-/// <param name="request">The conditions.</param>
-/// <param name="kinds">The kinds to read, in order, so that a million jobs do not hide ten sagas. Null: all that the request allows.</param>
-/// <param name="cancellationToken">Cancels the reads.</param>
-internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOnlyList<string>? kinds, CancellationToken cancellationToken)
+internal sealed class SagaSearch(StoreListings store, ListSagas request, CancellationToken cancellationToken)
 {
     /// <summary>Up to this many sagas are sorted, if no index has both their condition and their order.</summary>
     internal const int SortedMax = 10_000;
@@ -27,6 +23,9 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
     private const int CatchUpReadsMax = 20;
 
     private IReadOnlyList<StoredRecord>? _unindexed;
+
+    /// <summary>The kinds to read, in order, so that a million jobs do not hide ten sagas. Null: all that the request allows.</summary>
+    internal IReadOnlyList<string>? OnlyKinds { get; init; }
 
     /// <summary>The conditions that the indexes in the order of keys have, without the statuses.</summary>
     internal RecordQuery Query => Kinds with { KeyPrefix = request.Prefix, Tag = Tag };
@@ -116,10 +115,10 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
     }
 
     /// <summary>Returns the query for each of the kinds to read.</summary>
-    internal IEnumerable<RecordQuery> Split(RecordQuery query) => kinds?.Select(query.In) ?? [query];
+    internal IEnumerable<RecordQuery> Split(RecordQuery query) => OnlyKinds?.Select(query.In) ?? [query];
 
     private IAsyncEnumerable<StoredRecord> ByKey(RecordQuery query, RecordKey? after) => Split(query with { After = after })
-        .Where(part => kinds is null || string.CompareOrdinal(part.Kind, after?.Kind) >= 0)
+        .Where(part => OnlyKinds is null || string.CompareOrdinal(part.Kind, after?.Kind) >= 0)
         .ToAsyncEnumerable()
         .SelectMany(part => RecordScans.ByKey(store, part, NamesOf(Statuses), part.After, cancellationToken));
 
@@ -158,7 +157,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
             var query = StartQuery(Kinds with { Limit = limit, BytesMax = RecordPage.BytesMax }, order);
             if ((last ?? after) is { } position) query = query.Continue(position);
             List<RecordPage> pages = [new([.. _unindexed!.Where(query.Matches)], HasMore: false)];
-            foreach (var part in Split(query.Records.SharedBy(Math.Max(1, kinds?.Count ?? 1))))
+            foreach (var part in Split(query.Records.SharedBy(Math.Max(1, OnlyKinds?.Count ?? 1))))
             {
                 // The place to continue at can be that of another kind.
                 var ofKind = query with { Records = part with { After = query.Records.After } };

@@ -40,6 +40,9 @@ internal abstract record CallOutcome
         /// <summary>How long the target asks not to be called again.</summary>
         public TimeSpan RetryAfter { get; init; }
 
+        /// <summary>Whether a rate limit has held the request back. <see cref="RetryAfter"/> is then the whole delay.</summary>
+        public bool WaitsForPermit { get; init; }
+
         /// <summary>Who notifies the saga when it should ask again; null if the saga must ask by itself.</summary>
         public SagaWaitReason? Notifier { get; init; }
 

@@ -45,6 +45,9 @@ internal static class SagaDelays
     /// <param name="jitter">A random number from 0 to 1, which shortens the delay by up to a half.</param>
     internal static TimeSpan BeforeRepeat(SagaPlan plan, FailedAttempt failed, TimeSpan waited, double jitter)
     {
+        // With the delays of its retry, which can be hours, the request would leave its rate limit unused.
+        if (failed.Failure.WaitsForPermit) return failed.Failure.RetryAfter;
+
         var retry = RetryOf(plan, failed);
         if (!failed.Failure.Kind.IsPending()) return After(retry, failed.Attempt.Number, failed.Failure.RetryAfter, jitter);
 

@@ -1,3 +1,4 @@
+using Actors.Jobs;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -15,12 +16,14 @@ internal static class SagaFacets
     {
         var tags = saga.Tags.Select(TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
         if (saga is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
-        if (saga.Job is not null) tags = tags.Append(JobTag);
+        if (saga.Job is not null) tags = tags.Append(JobTag).Append(TagOfJobStatus(JobMachine.StatusOf(saga)));
         return new Facets(WireNames.Of(saga.Status), [.. tags]);
     }
 
     /// <summary>The tag of sagas that are stuck at a step. A running saga has none, so that its writes need no index write.</summary>
     public static string TagOfStep(string step) => $"step:{step}";
+
+    public static string TagOfJobStatus(JobStatus status) => $"job:{WireNames.Of(status)}";
 
     public static string TagOfUser(string tag) => $"tag:{tag}";
 

@@ -6,13 +6,17 @@ namespace Actors.Sagas.Targets;
 /// <summary>Gets and holds what the limits of a step require for one call: a slot, a permit, or both.</summary>
 internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRateLimit? rate) : IDisposable
 {
+    /// <summary>Marks a reply whose delay comes from a rate limit.</summary>
+    internal const string RateLimitFact = "waitsForPermit";
+
     private readonly PermitQueue? _queue = limits.QueueOf(rate);
     private IDisposable? _slot;
 
     /// <summary>Null if the step has no rate limit.</summary>
     internal StepPermit? Permit { get; private set; }
 
-    internal static string Explain(StepRateLimit rate) => $"The call waits for the rate limit '{rate.Name}' of {rate.PerSecond} a second.";
+    /// <summary>Returns the reply for a call that has lost its permit or its place in the queue, and should ask again soon.</summary>
+    internal static CommandReply AskAgain(StepRateLimit rate) => HoldBack(Explain(rate), PermitPool.Window);
 
     /// <param name="since">Since when the saga has been at this request.</param>
     /// <param name="interrupted">Ends the wait.</param>
@@ -34,14 +38,21 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
     internal CommandReply Postpone()
     {
         var detail = _queue!.IsUnreachable ? $"{Explain(rate!)} The silo that counts its calls does not answer." : Explain(rate!);
-        var refusal = new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack };
-        return ServiceReply.Refuse(refusal, _queue.Postpone());
+        return HoldBack(detail, _queue.Postpone());
     }
 
     public void Dispose()
     {
         ReturnPermit();
         _slot?.Dispose();
+    }
+
+    private static string Explain(StepRateLimit rate) => $"It waits for the rate limit '{rate.Name}' of {rate.PerSecond} a second.";
+
+    private static CommandReply.Refused HoldBack(string detail, TimeSpan delay)
+    {
+        var refusal = new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack };
+        return ServiceReply.Refuse(refusal.With(RateLimitFact, "true"), delay);
     }
 
     private async ValueTask<bool> HoldPermitAsync(DateTimeOffset since, CancellationToken interrupted)

@@ -30,6 +30,7 @@ internal static class StepOutcomes
         return StepFailures.Create(kind, code, detail) with
         {
             RetryAfter = RetryAfter(refused.Refusal),
+            WaitsForPermit = kind == FailureKind.HeldBack && refused.Refusal.Facts.ContainsKey(CallTurn.RateLimitFact),
             IsUndeclared = WasTurnedAway(refused.Refusal),
             IsGuess = refused.Refusal.Facts.ContainsKey(ServiceReply.GuessFact),
         };

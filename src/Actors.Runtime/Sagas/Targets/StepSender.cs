@@ -92,7 +92,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), permit, stopping);
     }
 
-    private static CommandReply WaitsFor(SagaCommand command) => HeldBack(CallTurn.Explain(command.RateLimit!));
+    private static CommandReply WaitsFor(SagaCommand command) => CallTurn.AskAgain(command.RateLimit!);
 
     private static CommandReply.Refused Cancelled()
     {
