@@ -64,7 +64,7 @@ public sealed record ClusterOverview
     [Id(10)]
     public DateTimeOffset? EndedSagasCountedAt { get; init; }
 
-    /// <summary>The sagas and jobs that have an error, in groups. Stuck ones come first: they need an operator. The others continue.</summary>
+    /// <summary>The sagas and jobs that have an error, in groups. Stuck ones come first, and only they need an operator.</summary>
     [Id(5)]
     public required ImmutableArray<SagaProblem> SagaProblems { get; init; }
 

@@ -355,7 +355,8 @@ public sealed class SagaStepBuilder<TInput>
 
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };
 
-    internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item) => Limits.AddTo(Find(undo).Command(Add(context, item)));
+    internal SagaCommand Command(bool undo, SagaContext<TInput> context, LoopItem? item)
+        => Limits.AddTo(Find(undo).Command(Add(context, item)));
 
     internal MethodTarget? Callee(bool undo) => (undo ? _undo : _do)?.Callee;
 

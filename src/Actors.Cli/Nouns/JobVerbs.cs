@@ -25,7 +25,10 @@ internal static class JobVerbs
         new("list", "Lists jobs.", "GET /jobs",
         [
             .. Filters,
-            new(Query, "status", "Only jobs with this status.") { Words = ["scheduled", "running", "retrying", "succeeded", "failed", "cancelled"] },
+            new(Query, "status", "Only jobs with this status.")
+            {
+                Words = ["scheduled", "running", "retrying", "succeeded", "failed", "cancelled"],
+            },
             new(Query, "order", "Sorts by name and id, or the newest first. [default: id]") { Words = ["id", "newest"] },
         ]) { Items = "items" },
         new("count", "Counts jobs by status.", "GET /jobs/count", Filters),

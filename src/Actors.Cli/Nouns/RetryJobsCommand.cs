@@ -8,7 +8,9 @@ namespace Actors.Cli.Nouns;
 /// <summary><c>actors job retry-all</c>: retries the failed jobs that match, page by page.</summary>
 internal sealed class RetryJobsCommand(GlobalOptions global)
 {
-    private readonly List<(Part Part, Option<string?> Option)> _filters = [.. JobVerbs.Filters.Select(part => (part, VerbCommand.ToOption(part)))];
+    private readonly List<(Part Part, Option<string?> Option)> _filters =
+        [.. JobVerbs.Filters.Select(part => (part, VerbCommand.ToOption(part)))];
+
     private readonly Option<bool> _all = new("--all") { Description = "Allows the command without a filter." };
     private readonly Option<string?> _reason = new("--reason") { Description = "Why, for the audit events." };
     private readonly List<JsonNode> _notRetried = [];

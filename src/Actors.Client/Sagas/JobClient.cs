@@ -58,8 +58,7 @@ public sealed class JobClient
     /// <exception cref="ActorsException">The request is invalid, or the call failed.</exception>
     public async Task<Page<JobDescription>> ListAsync(ListJobs request, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        var page = await _sagas.ListAsync(request.ToSagas(), cancellationToken).ConfigureAwait(false);
+        var page = await _sagas.ListAsync(Read(request), cancellationToken).ConfigureAwait(false);
         return new Page<JobDescription>([.. page.Items.Select(saga => JobDescription.Of(saga) ?? throw NotUpgraded())], page.NextCursor);
     }
 
@@ -73,8 +72,7 @@ public sealed class JobClient
     public async Task<ImmutableSortedDictionary<JobStatus, long>> CountByStatusAsync(
         ListJobs request, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        var counts = await _sagas.CountByStatusAsync(request.ToSagas(), cancellationToken).ConfigureAwait(false);
+        var counts = await _sagas.CountByStatusAsync(Read(request), cancellationToken).ConfigureAwait(false);
         return counts.ToImmutableSortedDictionary(count => count.JobStatus ?? throw NotUpgraded(), count => count.Count);
     }
 
@@ -92,6 +90,12 @@ public sealed class JobClient
         if (done.Created || FindDifference(job, at) is not { } difference) return (handle, job, done.Created);
         var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id.";
         throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
+    }
+
+    private static ListSagas Read(ListJobs request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return request.Validate() is { } wrong ? throw new ActorsException(wrong) : request.ToSagas();
     }
 
     /// <summary>A silo without jobs ignores the conditions about them, and answers with sagas.</summary>

@@ -34,7 +34,8 @@ internal static class JobEndpoints
             .Produces<JobBody>(StatusCodes.Status202Accepted)
             .ProducesProblems(ActorsErrorCode.NotFound, SagaNotCancellable, SagaActionConflict, PreconditionFailed, RequestIdReused);
         jobs.MapGet("", ListAsync).WithName("ListJobs")
-            .WithSummary("Lists jobs by name, status, id prefix, error code and tag, without their inputs.").ProducesProblems(InvalidCursor);
+            .WithSummary("Lists jobs by name, status, id prefix, error code and tag, without their inputs.")
+            .ProducesProblems(InvalidCursor);
         jobs.MapGet("/count", CountAsync).WithName("CountJobs").WithSummary("Counts jobs by status, with the same filters as the list.");
         jobs.MapPost("/actions/retry", RetryManyAsync).WithName("RetryJobs")
             .WithSummary("Retries one page of the failed jobs that match. Repeat it with the cursor until there is none.")
@@ -79,7 +80,7 @@ internal static class JobEndpoints
         {
             "retry" => SagaVerb.Retry,
             "cancel" => SagaVerb.Cancel,
-            _ => throw new RefusedException(new Refusal(ActorsErrorCode.NotFound, $"Unknown job action '{verb}'. Use 'retry' or 'cancel'.")),
+            _ => throw new RefusedException(new(ActorsErrorCode.NotFound, $"Unknown job action '{verb}'. Use 'retry' or 'cancel'.")),
         };
         var input = body.Value?.Input?.GetRawText();
         if (input is not null && !Caller.Can(http, Verb.Write))
@@ -132,7 +133,8 @@ internal static class JobEndpoints
         var request = filter.Request with { Status = JobStatus.Failed, Limit = page.Limit, Cursor = page.Cursor };
         var found = await actors.Jobs.ListAsync(request, http.RequestAborted).ConfigureAwait(false);
         var rules = new BulkRules(SagaVerb.Retry, NamesRestored: request.Code == SagaErrorCodes.Restored, NamesRefused: false);
-        var retry = new ActOnSaga { Verb = SagaVerb.Retry, Reason = body.Value?.Reason, RequestId = key.Value ?? Guid.NewGuid().ToString("N") };
+        var requestId = key.Value ?? Guid.NewGuid().ToString("N");
+        var retry = new ActOnSaga { Verb = SagaVerb.Retry, Reason = body.Value?.Reason, RequestId = requestId };
 
         List<SkippedJobBody> skipped = [];
         foreach (var batch in found.Items.Chunk(RetriesAtOnce))
@@ -145,7 +147,8 @@ internal static class JobEndpoints
 
         async Task<SkippedJobBody?> RetryAsync(JobDescription job)
         {
-            if (rules.Check(job.Error?.Code, isInDoubt: false, waitsAfterRefusal: false) is { } skip) return new(job.Name, job.Id, Explain(skip));
+            var skip = rules.Check(job.Error?.Code, isInDoubt: false, waitsAfterRefusal: false);
+            if (skip is not null) return new SkippedJobBody(job.Name, job.Id, Explain(skip.Value));
             try
             {
                 var listed = retry with { IfVersion = job.Version };

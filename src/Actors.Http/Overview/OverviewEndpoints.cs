@@ -78,7 +78,7 @@ internal static class OverviewEndpoints
     /// <param name="Locks">The number of locks.</param>
     /// <param name="Roles">The number of roles.</param>
     /// <param name="Sagas">The number of sagas by status, without jobs.</param>
-    /// <param name="SagaProblems">Sagas and jobs with an error, in groups. Stuck ones come first and need an operator. The others continue.</param>
+    /// <param name="SagaProblems">Sagas and jobs with an error, in groups. Stuck ones come first, and only they need an operator.</param>
     /// <param name="VacantRoles">The first 100 roles without a leader.</param>
     /// <param name="VacantGroups">The first 100 partition groups without members.</param>
     /// <param name="ContendedLocks">The 10 locks with the longest waits.</param>

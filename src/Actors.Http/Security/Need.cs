@@ -209,7 +209,10 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
     /// <summary>The prefix is that of the ids, so without a definition the request is about all sagas.</summary>
     private static Func<HttpRequest, Need> SomeSagas(Verb verb, string parameter = "definition") => request => new Need(
-        Sagas, verb, request.Query[parameter] is [{ Length: > 0 } definition] ? $"{definition}/{request.Query["prefix"]}" : "", IsPrefix: true);
+        Sagas,
+        verb,
+        request.Query[parameter] is [{ Length: > 0 } definition] ? $"{definition}/{request.Query["prefix"]}" : "",
+        IsPrefix: true);
 
     private static Need Events(HttpRequest request)
     {

@@ -41,10 +41,11 @@ internal sealed class OverviewReader(
         var stranded = FindStrandedAsync();
         var (sagas, endedCountedAt) = await _sagas.CountAsync();
         var jobKinds = await JobIndex.FindJobKindsAsync(store, CancellationToken.None);
+        var storedJobs = jobKinds.Select(kind => kind[SagaKeys.KindPrefix.Length..]);
 
         // A saga class can have the name of an earlier job.
         var onlyJobs = jobKinds.Except(registry.Names.Select(SagaKeys.Kind)).ToHashSet();
-        var byOwner = sagas.ToLookup(some => onlyJobs.Contains(some.Kind));
+        var byIsJob = sagas.ToLookup(some => onlyJobs.Contains(some.Kind));
 
         // One after the other, so that only one page of states is in memory.
         var problems = new List<SagaProblem>();
@@ -57,9 +58,9 @@ internal sealed class OverviewReader(
             LostSilos = lostSilos.Recent,
             Locks = await locks,
             Roles = new RoleCounts(Sum(await roles, LeaderServices.Held), Sum(await roles, LeaderServices.Free)),
-            Sagas = SagaSearch.All.ToImmutableSortedDictionary(status => status, status => Sum(byOwner[false], WireNames.Of(status))),
-            Jobs = await CountJobsAsync(byOwner[true], hasJobs: jobKinds.Count > 0),
-            JobNames = [.. jobKinds.Select(kind => kind[SagaKeys.KindPrefix.Length..]).Union(registry.Jobs.Names).Order(StringComparer.Ordinal)],
+            Sagas = SagaSearch.All.ToImmutableSortedDictionary(status => status, status => Sum(byIsJob[false], WireNames.Of(status))),
+            Jobs = await CountJobsAsync(byIsJob[true], hasJobs: jobKinds.Count > 0),
+            JobNames = [.. storedJobs.Union(registry.Jobs.Names).Order(StringComparer.Ordinal)],
             EndedSagasCountedAt = endedCountedAt,
             SagaProblems = [.. problems.OrderByDescending(one => one.Status == SagaStatus.Stuck).ThenByDescending(one => one.Count)],
             VacantRoles = [.. await vacantRoles],
@@ -78,7 +79,8 @@ internal sealed class OverviewReader(
     private static ImmutableArray<string> NamesOf(IEnumerable<SubscriptionMeasure> measures, Func<SubscriptionState, bool> condition)
         => [.. measures.Where(measure => condition(measure.State)).Select(measure => measure.Name).Take(ItemsMax)];
 
-    private static long Sum(IEnumerable<StatusCount> counts, string status) => counts.Where(one => one.Status == status).Sum(one => one.Count);
+    private static long Sum(IEnumerable<StatusCount> counts, string status)
+        => counts.Where(one => one.Status == status).Sum(one => one.Count);
 
     private static VacantRole Role(StoredRecord record)
     {

@@ -66,9 +66,10 @@ public static class SagaInstruments
     }
 
     /// <summary>The series of sagas have no tag "kind", so that they continue those of earlier releases.</summary>
-    internal static void Counted(string definition, SagaStatus status, long sagas, bool isJob = false) => Counts[(definition, status)] = isJob
-        ? new(sagas, Tag(definition), Tag(status), new("kind", "job"))
-        : new(sagas, Tag(definition), Tag(status));
+    internal static void Counted(string definition, SagaStatus status, long sagas, bool isJob = false)
+        => Counts[(definition, status)] = isJob
+            ? new(sagas, Tag(definition), Tag(status), new("kind", "job"))
+            : new(sagas, Tag(definition), Tag(status));
 
     internal static void Uncounted() => Counts.Clear();
 

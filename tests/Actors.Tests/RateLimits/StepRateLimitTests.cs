@@ -27,7 +27,7 @@ public sealed class StepRateLimitTests(StepRateLimitTests.Node node) : IClassFix
         Assert.Equal([SagaStatus.Compensated, SagaStatus.Compensated, SagaStatus.Completed], ended.Select(saga => saga.Status));
         var times = node.Register.Calls.Order().ToList();
         Assert.Equal(9, times.Count);
-        Assert.All(times.Zip(times.Skip(PerSecond)), pair => Assert.True(Stopwatch.GetElapsedTime(pair.First, pair.Second).TotalSeconds >= 1));
+        Assert.DoesNotContain(times.Zip(times.Skip(PerSecond), Stopwatch.GetElapsedTime), span => span < TimeSpan.FromSeconds(1));
     }
 
     [Fact]
@@ -70,7 +70,8 @@ public sealed class StepRateLimitTests(StepRateLimitTests.Node node) : IClassFix
         Assert.Contains(expected, Assert.Single(registry.Faults), StringComparison.Ordinal);
     }
 
-    private static SagaStepBuilder<Company> Ask(SagaStepBuilder<Company> step) => step.Do<Register>((register, _, _) => register.AskAsync());
+    private static SagaStepBuilder<Company> Ask(SagaStepBuilder<Company> step)
+        => step.Do<Register>((register, _, _) => register.AskAsync());
 
     private Task<SagaHandle> StartAsync<TSaga>(string id)
         where TSaga : SagaDefinition
@@ -149,6 +150,7 @@ public sealed class StepRateLimitTests(StepRateLimitTests.Node node) : IClassFix
     [Saga("twice")]
     internal sealed class Twice : SagaDefinition<Company>
     {
-        protected override void Build(SagaBuilder<Company> saga) => saga.Pivot("ask", step => Ask(step).RateLimit("one", 1).RateLimit("two", 1));
+        protected override void Build(SagaBuilder<Company> saga)
+            => saga.Pivot("ask", step => Ask(step).RateLimit("one", 1).RateLimit("two", 1));
     }
 }

@@ -29,32 +29,33 @@ public sealed record ListJobs
     /// <summary>The <see cref="Page{T}.NextCursor"/> of the previous page; null for the first page.</summary>
     public string? Cursor { get; init; }
 
-    /// <exception cref="ActorsException">The name or the status is invalid.</exception>
-    internal ListSagas ToSagas()
+    internal Refusal? Validate()
     {
-        if (Name is not null && Names.ValidateType("job name", Name) is { } wrong) throw new ActorsException(wrong);
-        return new ListSagas
-        {
-            IsJob = true,
-            JobStatus = Status,
-            Definition = Name,
-            Statuses = Status switch
-            {
-                null => [],
-                JobStatus.Scheduled => [SagaStatus.Running, SagaStatus.Waiting, SagaStatus.Paused],
-                JobStatus.Running or JobStatus.Retrying => [SagaStatus.Running],
-                JobStatus.Succeeded => [SagaStatus.Completed],
-                JobStatus.Failed => [SagaStatus.Stuck],
-                JobStatus.Cancelled => [SagaStatus.Compensated, SagaStatus.Terminated],
-                _ => throw new ActorsException(new Refusal(ActorsErrorCode.InvalidRequest, $"No job has the status {Status}. Leave it out.")),
-            },
-            Tag = Tag,
-            Prefix = Prefix ?? "",
-            Code = Code,
-            Order = IsNewestFirst ? SagaOrder.StartedLast : null,
-            IsSummary = true,
-            Limit = Limit,
-            Cursor = Cursor,
-        };
+        if (Name is not null && Names.ValidateType("job name", Name) is { } wrong) return wrong;
+        if (Status is not (<= JobStatus.Unknown or > JobStatus.Cancelled)) return null;
+        return new Refusal(ActorsErrorCode.InvalidRequest, $"No job has the status {Status}. Use another one, or leave it out.");
     }
+
+    internal ListSagas ToSagas() => new()
+    {
+        IsJob = true,
+        JobStatus = Status,
+        Definition = Name,
+        Statuses = Status switch
+        {
+            JobStatus.Scheduled => [SagaStatus.Running, SagaStatus.Waiting, SagaStatus.Paused],
+            JobStatus.Running or JobStatus.Retrying => [SagaStatus.Running],
+            JobStatus.Succeeded => [SagaStatus.Completed],
+            JobStatus.Failed => [SagaStatus.Stuck],
+            JobStatus.Cancelled => [SagaStatus.Compensated, SagaStatus.Terminated],
+            _ => [],
+        },
+        Tag = Tag,
+        Prefix = Prefix ?? "",
+        Code = Code,
+        Order = IsNewestFirst ? SagaOrder.StartedLast : null,
+        IsSummary = true,
+        Limit = Limit,
+        Cursor = Cursor,
+    };
 }

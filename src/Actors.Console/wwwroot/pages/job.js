@@ -46,7 +46,8 @@ export function Job({ name, id }) {
   return html`
     <${DetailsHeader} kind=${html`Job <a href=${link('jobs', [], { name })}>${name}</a>`} name=${id}
       status=${html`<${JobStatus} status=${job.status} />`}>${!isFinal && html`<${Actions} path=${path} job=${job} />`}<//>
-    ${job.tags && html`<p class="tags">${job.tags.map(tag => html`<a key=${tag} href=${link('jobs', [], { tag })}>${tag}</a>`)}</p>`}
+    ${job.tags && html`<p class="tags">${job.tags.map((/** @type {string} */ tag) => html`
+      <a key=${tag} href=${link('jobs', [], { tag })}>${tag}</a>`)}</p>`}
     ${job.error && html`<p class=${`error is-${job.status === 'failed' ? 'attention' : 'waiting'}`}>
       <b>${job.error.code}</b> ${job.error.detail}</p>`}
     ${job.progress && html`<p class="job-progress"><progress aria-label="Progress" max="100" value=${job.progress.percent}></progress>
@@ -69,7 +70,8 @@ function Actions({ path, job }) {
     title: `Retry ${job.id}`,
     text: html`<p>The job runs now, and gets all its attempts again.</p>
       ${isRestored && html`<p>It may have run in the time that a restore has lost. Check that first.</p>`}`,
-    fields: shown && job.status === 'failed' && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${shown}</textarea></label>`,
+    fields: shown && job.status === 'failed'
+      && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${shown}</textarea></label>`,
     reason: 'optional',
     button: 'Retry',
     run: async ({ reason, input }) => {

@@ -13,6 +13,9 @@ import { Job } from './job.js';
 
 /** @typedef {Record<string, string | undefined>} Filter */
 
+const filterBy = (/** @type {string} */ key) => (/** @type {string} */ value) => setFilter({ [key]: value });
+const chooseName = (/** @type {{ target: HTMLSelectElement }} */ event) => setFilter({ name: event.target.value });
+
 export function Jobs() {
   const { names: [name, id], filter } = useObservable(route);
   return html`<${Split} list=${html`<${List} filter=${filter} />`}>
@@ -37,21 +40,21 @@ function List({ filter }) {
   const options = Object.keys(jobStatuses).map(value => ({ value, text: value[0].toUpperCase() + value.slice(1), count: counts?.[value] }));
   return html`
     <${ListHeader} title="Jobs">
-      <${Choice} label="Status" value=${status} onChange=${next => setFilter({ status: next })}
+      <${Choice} label="Status" value=${status} onChange=${filterBy('status')}
         options=${[{ value: 'all', text: 'All' }, ...options]} />
       <div class=${isFiltered ? 'filters used' : 'filters'}>
-        <label>Name <select value=${name ?? ''} onChange=${event => setFilter({ name: event.target.value })}>
+        <label>Name <select value=${name ?? ''} onChange=${chooseName}>
           <option value="">all</option>${names.map(one => html`<option key=${one}>${one}</option>`)}</select></label>
-        <${FilterField} value=${prefix} label="Id begins with" onChange=${next => setFilter({ prefix: next })} />
-        <${FilterField} value=${code} label="Error code" onChange=${next => setFilter({ code: next })} />
-        <${FilterField} value=${tag} label="Tag" onChange=${next => setFilter({ tag: next })} />
+        <${FilterField} value=${prefix} label="Id begins with" onChange=${filterBy('prefix')} />
+        <${FilterField} value=${code} label="Error code" onChange=${filterBy('code')} />
+        <${FilterField} value=${tag} label="Tag" onChange=${filterBy('tag')} />
         ${status === 'failed' && counts?.failed > 1 && html`<${ActionButton} class="end" onClick=${() => retryAll(counts.failed, others)}
           needs=${`sagas:operate:${name ? `${name}/${prefix ?? ''}` : ''}*`}>Retry all ${counts.failed}…<//>`}
       </div>
     <//>
     <${ListTable} list=${isUnordered ? byId : newest} empty=${html`<${NoJobs} status=${status} isFiltered=${isFiltered} />`}
       columns=${html`<th>Job</th><th>Status</th><th class="w2">Error or progress</th><th class="w1 number">Enqueued</th>`}>
-      ${job => html`<${Row} key=${`${job.name}/${job.id}`} job=${job} />`}
+      ${(/** @type {import('./job.js').JobBody} */ job) => html`<${Row} key=${`${job.name}/${job.id}`} job=${job} />`}
     <//>`;
 }
 

@@ -56,5 +56,5 @@ export function PurgeTaggedSagas({ tag, definition }) {
   };
   return html`<${Purge} needs=${`sagas:purge:${definition ? `${definition}/` : ''}*`} path=${path} label="Purge tag…"
     title=${`Purge the sagas with the tag ${tag}`} after=${report}
-    text=${`All ended sagas and jobs ${definition ? `of ${definition} ` : ''}with this tag are erased, whatever other filters the list has.`} />`;
+    text=${`All ended sagas and jobs ${definition ? `of ${definition} ` : ''}with this tag are erased, whatever else the list filters by.`} />`;
 }

@@ -53,7 +53,8 @@ internal sealed partial class SagaRegistry
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
         foreach (var job in Jobs.All) _definitions.Add((job.Blueprint.Plan.Definition, job.Blueprint.Plan.Version), job);
-        Faults = Faults.AddRange(SharedRateLimits.FindConflicts(_definitions.Values.Concat(_superseded.Values).Select(one => one.Blueprint)));
+        var blueprints = _definitions.Values.Concat(_superseded.Values).Select(entry => entry.Blueprint);
+        Faults = Faults.AddRange(SharedRateLimits.FindConflicts(blueprints));
         Classes = [.. Plans.Select(entry => new SagaVersion(entry.Plan.Definition, entry.Plan.Version, entry.Plan.Hash))];
         RecordType = SagaState.Type with { FindBreach = change => SagaInvariants.FindViolation(change, PlanOf(change.Before.State)) };
     }

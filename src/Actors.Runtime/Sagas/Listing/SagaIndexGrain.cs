@@ -52,7 +52,11 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
 
         if (!search.Statuses.IsEmpty) return new Page<SagaCount>([.. await Task.WhenAll(statuses.Select(CountOneAsync))]);
         List<StatusCount> counts = [];
-        foreach (var part in search.Split(search.Query)) counts.AddRange(await store.AskAsync(one => one.CountByStatusAsync(part, cancellationToken)));
+        foreach (var part in search.Split(search.Query))
+        {
+            counts.AddRange(await store.AskAsync(one => one.CountByStatusAsync(part, cancellationToken)));
+        }
+
         return new Page<SagaCount>([.. statuses.Select(
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
 
@@ -106,7 +110,8 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
             }
         }
 
-        return new([.. statuses.Select(status => new SagaCount(SagaStatus.Unknown, counts.GetValueOrDefault(status)) { JobStatus = status })]);
+        return new Page<SagaCount>(
+            [.. statuses.Select(status => new SagaCount(SagaStatus.Unknown, counts.GetValueOrDefault(status)) { JobStatus = status })]);
     }
 
     private async Task<Page<SagaDescription>> FindAsync(ListSagas request, HashSet<SagaVersion> unread, CancellationToken cancellationToken)

@@ -129,7 +129,11 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     private async Task<long> CountAsync(RecordQuery query, int max)
     {
         long count = 0;
-        foreach (var part in Split(query with { CountMax = max + 1 })) count += await store.AskAsync(one => one.CountAsync(part, cancellationToken));
+        foreach (var part in Split(query with { CountMax = max + 1 }))
+        {
+            count += await store.AskAsync(one => one.CountAsync(part, cancellationToken));
+        }
+
         return count;
     }
 

@@ -32,7 +32,8 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
         await jobs[JobStatus.Cancelled].CancelAsync(cancellationToken: Cancel);
         foreach (var (status, job) in jobs) await ReachesAsync(job, status);
 
-        ListJobs[] requests = [new() { Prefix = "s-" }, new() { Tag = "six" }, new() { Name = "errand", Prefix = "s-", IsNewestFirst = true }];
+        ListJobs[] requests =
+            [new() { Prefix = "s-" }, new() { Tag = "six" }, new() { Name = "errand", Prefix = "s-", IsNewestFirst = true }];
         foreach (var request in requests)
         {
             Assert.Equal(jobs.Keys.ToDictionary(status => status, _ => 1L), await Jobs.CountByStatusAsync(request, Cancel));
@@ -71,7 +72,8 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
     [Fact]
     public async Task An_operator_without_the_right_to_read_retries_but_sees_and_changes_no_data()
     {
-        using (ActorsContext.Set("tenant", "acme")) await ReachesAsync(await EnqueueAsync("r-1", "fail", new() { Tags = ["acme"] }), JobStatus.Failed);
+        using (ActorsContext.Set("tenant", "acme")) await EnqueueAsync("r-1", "fail", new() { Tags = ["acme"] });
+        await ReachesAsync(Jobs.Get<Errand>("r-1"), JobStatus.Failed);
         var oncall = await Api.TokenAsync("oncall", "sagas:operate:errand/r-*");
 
         var whole = await Api.OkAsync("GET jobs/errand/r-1");
@@ -111,7 +113,8 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
     {
         await ReachesAsync(await EnqueueAsync("o-1", "fail"), JobStatus.Failed);
 
-        var overview = await Eventually.ReadAsync(() => Api.OkAsync("GET overview"), one => (int)one["jobs"]!["failed"]! > 0 && HasStuck(one), "it is shown");
+        var overview = await Eventually.ReadAsync(
+            () => Api.OkAsync("GET overview"), one => (int)one["jobs"]!["failed"]! > 0 && HasStuck(one), "it is shown");
 
         Assert.Equal(0, (int)overview["sagas"]!["stuck"]!);
         Assert.All(overview["sagaProblems"]!.AsArray(), problem => Assert.True((bool?)problem!["job"]));
