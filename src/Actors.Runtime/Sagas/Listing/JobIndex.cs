@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Jobs;
+using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
