@@ -11,8 +11,11 @@ internal sealed class PermitPool(TimeSpan opensAt, long firstId)
     /// <summary>How long after a silo has asked for a permit a call can begin with it.</summary>
     internal static readonly TimeSpan Validity = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long after its beginning a call is taken to have reached its service.</summary>
-    internal static readonly TimeSpan Transit = TimeSpan.FromSeconds(1);
+    /// <summary>
+    /// How long after its beginning a call without an answer is taken to have reached its service. The first requests of a process can take
+    /// seconds on a busy machine.
+    /// </summary>
+    internal static readonly TimeSpan Transit = TimeSpan.FromSeconds(5);
 
     /// <summary>When a permit is free again although nobody has returned it.</summary>
     internal static readonly TimeSpan Lease = Validity + Transit + Window;

@@ -51,11 +51,12 @@ public sealed class LimitedServiceTests
         await Eventually.HoldsAsync(() => CountCompanies() == Lookups, "all companies are looked up", Patience);
 
         var times = _arrivals.Select(arrival => arrival.At).Order().ToList();
-        var spans = times.Zip(times.Skip(LookupSilo.PerSecond), (first, last) => Stopwatch.GetElapsedTime(first, last)).Order().ToList();
+        var spans = times.Zip(times.Skip(LookupSilo.PerSecond), Stopwatch.GetElapsedTime).ToList();
+        var shortest = spans.Min();
         var report = $"{times.Count} requests in {Stopwatch.GetElapsedTime(times[0], times[^1])}. "
-            + $"Eleven took at least {spans[0]}, and in the median {spans[spans.Count / 2]}.";
+            + $"Eleven took at least {shortest}, from request {spans.IndexOf(shortest)} on.";
         TestContext.Current.TestOutputHelper!.WriteLine(report);
-        Assert.True(spans[0] >= TimeSpan.FromSeconds(1), report);
+        Assert.True(shortest >= TimeSpan.FromSeconds(1), report);
     }
 
     private int CountCompanies() => _arrivals.DistinctBy(arrival => arrival.Id).Count();

@@ -86,7 +86,7 @@ public sealed class PermitPoolTests
             {
                 if (!permit.TryUse()) return;
 
-                After(Lag(100), () =>
+                After(Lag((int)(PermitPool.Transit / Tick)), () =>
                 {
                     Arrivals.Add((silo, _now));
                     if (!Happens(oneIn: 5)) After(Lag(200), permit.NoteAnswer);
