@@ -3,6 +3,8 @@ namespace Actors;
 /// <summary>Validates the names that users choose.</summary>
 public static class Names
 {
+    internal const int TagLengthMax = 100;
+
     /// <summary>
     /// Returns what is wrong with <paramref name="name"/>, or null. <paramref name="what"/> says what it names, such as "lock name".
     /// </summary>
@@ -24,6 +26,8 @@ public static class Names
             ? null
             : new Refusal(ActorsErrorCode.InvalidKey,
                 $"Invalid {what}. Use 1 to 100 characters of a-z, 0-9 and '-', and begin with a letter.");
+
+    internal static bool IsTag(string? tag) => tag is { Length: > 0 and <= TagLengthMax } && Validate("tag", tag) is null;
 
     private static bool IsTypeCharacter(char c) => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-';
 }

@@ -9,7 +9,8 @@ namespace Actors;
 
 /// <summary>
 /// A few named values, such as the tenant and the user, that travel with all work that a request causes. Actors stores them with each
-/// job, saga, message, schedule and event, and makes them current again when it calls the application's code.
+/// job, saga, message, schedule and event, and makes them current again when it calls the application's code. Each value is also a
+/// tag of those jobs, sagas and schedules, such as "tenant:acme".
 /// </summary>
 /// <example>
 /// <code>
@@ -20,7 +21,9 @@ namespace Actors;
 [SuppressMessage("Naming", "CA1710", Justification = "The name says what it is for, and not how it is read.")]
 public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquatable<ActorsContext>
 {
-    internal const int ValuesMax = 16;
+    /// <summary>Each value is also a tag, and the row of a saga has room for 32 with its own.</summary>
+    internal const int ValuesMax = 8;
+
     internal const int NameLengthMax = 64;
     internal const int BytesMax = 1024;
 
@@ -47,6 +50,9 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     /// <inheritdoc/>
     public IEnumerable<string> Values => _values.Values;
 
+    /// <summary>The tags of the jobs, sagas and schedules that have this context, such as "tenant:acme".</summary>
+    internal IEnumerable<string> Tags => _values.Select(entry => $"{entry.Key}:{entry.Value}").Where(Names.IsTag);
+
     /// <summary>Returns a value.</summary>
     /// <exception cref="KeyNotFoundException">The context has no such value.</exception>
     public string this[string key] => _values.TryGetValue(key, out var value) ? value : throw Missing(key);
@@ -54,7 +60,7 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     /// <summary>Sets a value in <see cref="Current"/>, until the result is disposed or the calling async method ends.</summary>
     /// <param name="name">1 to 64 letters, digits, '-', '_' and '.'. Case matters.</param>
     /// <param name="value">The value, or null to remove it. It is stored and logged, so it must not be a secret.</param>
-    /// <exception cref="ArgumentException">The name is invalid, or the context would have more than 16 values or 1,024 bytes.</exception>
+    /// <exception cref="ArgumentException">The name is invalid, or the context would have more than 8 values or 1,024 bytes.</exception>
     public static IDisposable Set(string name, string? value) => Current.With(name, value).EnterScope();
 
     /// <inheritdoc/>

@@ -19,7 +19,7 @@ public static class SagaRules
     public const int TagsMax = 16;
 
     /// <summary>The longest tag, in characters.</summary>
-    public const int TagLengthMax = 100;
+    public const int TagLengthMax = Names.TagLengthMax;
 
     /// <summary>The longest reason of an operator's action, in characters.</summary>
     public const int ReasonLengthMax = 500;
@@ -46,7 +46,7 @@ public static class SagaRules
     public static Refusal? ValidateTags(IReadOnlyCollection<string> tags)
     {
         ArgumentNullException.ThrowIfNull(tags);
-        return tags.Count <= TagsMax && tags.All(tag => tag is { Length: > 0 and <= TagLengthMax } && Names.Validate("tag", tag) is null)
+        return tags.Count <= TagsMax && tags.All(Names.IsTag)
             ? null
             : Invalid($"The tags are invalid. Use at most {TagsMax} tags of 1 to {TagLengthMax} characters, without control characters and '/'.");
     }

@@ -91,7 +91,7 @@ public static class PurgeExtensions
     /// <param name="tag">The tag, such as "tenant:acme".</param>
     /// <param name="options">The reason and the request id. To purge what was left, call again with another request id.</param>
     /// <param name="cancellationToken">Stops waiting. A purge that has begun continues.</param>
-    /// <exception cref="ActorsException">The tag is empty or invalid, or the call failed.</exception>
+    /// <exception cref="ActorsException">The tag is empty or invalid, the calling job or saga has it, or the call failed.</exception>
     /// <example>
     /// <code>
     /// PurgeResult result = await actors.StopAndPurgeAsync("tenant:acme");
@@ -102,6 +102,7 @@ public static class PurgeExtensions
     {
         ArgumentNullException.ThrowIfNull(actors);
         ArgumentNullException.ThrowIfNull(tag);
+        if (CallingWork.RefusePurge(tag) is { } own) return Task.FromException<PurgeResult>(new ActorsException(own));
         return RunAsync(actors.Entities.Calls, new PurgeRequest { Tag = tag }, options, cancellationToken);
     }
 

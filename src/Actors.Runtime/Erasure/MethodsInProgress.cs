@@ -16,6 +16,7 @@ internal sealed class MethodsInProgress
     {
         var call = new Call(this, saga, tags);
         _calls[call] = true;
+        CallingWork.Enter(tags);
         return call;
     }
 

@@ -81,7 +81,7 @@ internal sealed record ScheduleState
         _ => "active",
     };
 
-    internal static Facets Facets(ScheduleState state) => new(state.Status, [.. state.Schedule.Tags.Distinct()]);
+    internal static Facets Facets(ScheduleState state) => new(state.Status, [.. state.Schedule.Tags.Union(state.Context.Tags)]);
 
     /// <summary>Makes an occurrence the next one.</summary>
     internal ScheduleState MoveTo(DateTimeOffset? next, Timetable timetable)

@@ -39,7 +39,7 @@ internal static class SagaMachine
             Metadata = Metadata.Of(origin.Trace, origin.Context),
             DueAt = request.DueAt,
             Job = plan.IsJob ? new JobState() : null,
-            Tags = request.Tags,
+            Tags = origin.Context is { Count: > 0 } tenant ? [.. request.Tags.Union(tenant.Tags)] : request.Tags,
             OwnKeys = origin.OwnKeys,
             Chain = origin.Chain,
             Parent = origin.Parent,

@@ -1,5 +1,6 @@
 using Actors.Jobs;
 using Actors.Sagas;
+using Actors.Schedules;
 using Actors.Tests.Support;
 using static Actors.Tests.Sagas.JobHost;
 
@@ -75,6 +76,25 @@ public sealed class StepContextTests(JobHost host)
 
         var purged = await job.DescribeAsync(Cancel);
         Assert.Equal((JobStatus.Succeeded, true, 0), (purged.Status, purged.IsPurged, purged.Context.Count));
+    }
+
+    [Fact]
+    public async Task A_tenant_leaves_by_the_tag_of_its_context_but_not_from_its_own_job()
+    {
+        var (tenant, actors) = (NewId(), host.Host.Client);
+        JobHandle waiting, leaving;
+        using (ActorsContext.Set("tenant", tenant))
+        {
+            await actors.Schedules.PutAsync(tenant, new Schedule(ScheduleTarget.Enqueue(new Letter())) { Cron = "0 0 29 2 *" }, Cancel);
+            waiting = await host.EnqueueAsync(new Letter(), (_, _, _) => Task.CompletedTask, new() { Delay = TimeSpan.FromDays(300) });
+            leaving = await host.EnqueueAsync(new Fragile(), (_, _, token) => actors.StopAndPurgeAsync($"tenant:{tenant}", null, token));
+        }
+
+        Assert.Contains("has the tag", (await StopAsync(leaving)).Error!.Detail, StringComparison.Ordinal);
+        Assert.Equal(0, (await actors.StopAndPurgeAsync($"tenant:{tenant}", cancellationToken: Cancel)).Unfinished);
+
+        Assert.True((await waiting.DescribeAsync(Cancel)).IsPurged);
+        Assert.Empty((await actors.Schedules.ListAsync(new ListSchedules { Prefix = tenant }, Cancel)).Items);
     }
 
     [Theory]
