@@ -3,9 +3,10 @@ using Actors.Hosting;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
-namespace Microsoft.Extensions.DependencyInjection;
+namespace Orleans.Hosting;
 
 /// <summary>Registers jobs. They are validated when the silo starts.</summary>
 public static class JobActorsBuilderExtensions
