@@ -181,7 +181,10 @@ public sealed partial class LayeringTests
     public void No_interface_of_storage_has_a_default()
     {
         var methods = typeof(RecordStore).Assembly.GetTypes().Where(type => type.IsInterface).SelectMany(type => type.GetRuntimeMethods());
-        Assert.DoesNotContain(methods, method => !method.IsAbstract);
+        // Released wrappers lack this one. If it is forgotten, writes are refused, and nothing is lost.
+        const string Declared = "get_KeepsEventMetadata";
+        Assert.DoesNotContain(
+            methods, method => !method.IsAbstract && method.Name != Declared);
     }
 
     [Fact]
