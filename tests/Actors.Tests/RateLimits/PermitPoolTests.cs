@@ -69,7 +69,8 @@ public sealed class PermitPoolTests
             if (Happens(oneIn: 50)) _granted[silo].Clear();
             ReturnedPermit[] returned = [.. _granted[silo].Select(permit => permit.TryReturn()).OfType<ReturnedPermit>()];
             _granted[silo].RemoveAll(permit => permit.TryReturn() is not null);
-            var exchange = new PermitExchange(_ids[silo], perSecond, Wanted: random.Next(1, 5), Happens(oneIn: 10) ? [] : returned);
+            var wanted = hasFaults ? random.Next(1, 5) : perSecond;
+            var exchange = new PermitExchange(_ids[silo], perSecond, wanted, Happens(oneIn: 10) ? [] : returned);
             var askedAt = _time.GetTimestamp();
             After(Lag(20), () =>
             {
