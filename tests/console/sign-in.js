@@ -73,7 +73,7 @@ test('A user with few rights sees where they apply', { skip }, async t => {
   const { page } = await openAs(t, ['locks:operate:report:*', 'sagas:operate:*'], '/locks');
   await sees(page, '.problem', "It needs the right 'locks:see:*'");
   await sees(page, 'main', 'You have locks:operate:report:*');
-  assert.deepEqual((await page.locator('nav li').allInnerTexts()).map(text => text.split('\n')[0].trim()), ['Locks', 'Sagas']);
+  assert.deepEqual((await page.locator('nav li').allInnerTexts()).map(text => text.split('\n')[0].trim()), ['Locks', 'Sagas', 'Jobs']);
   await page.screenshot({ path: `${output}/few-rights.png` });
   await page.getByLabel('Name begins with').fill('report:');
   await page.getByRole('link', { name: 'report:daily' }).click();
