@@ -156,6 +156,6 @@ public enum SagaOrder
 public sealed record SagaCount([property: Id(0)] SagaStatus Status, [property: Id(1)] long Count)
 {
     /// <summary>In a count of jobs, their status.</summary>
-    [Id(0)]
+    [Id(70)]
     internal JobStatus? JobStatus { get; init; }
 }
