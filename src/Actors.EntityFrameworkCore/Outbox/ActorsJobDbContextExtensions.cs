@@ -36,7 +36,7 @@ public static class ActorsJobDbContextExtensions
         return message.Key;
     }
 
-    /// <summary>Cancels a job when the context is saved. If the job has ended by then, nothing happens.</summary>
+    /// <summary>Cancels a job when the context is saved. If the job has ended by then, or does not exist, nothing happens.</summary>
     /// <typeparam name="TInput">The type of the job's input.</typeparam>
     /// <param name="context">The context.</param>
     /// <param name="id">The job's id.</param>

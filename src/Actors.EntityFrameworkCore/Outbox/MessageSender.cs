@@ -1,5 +1,6 @@
 using Actors.Calls;
 using Actors.Commands;
+using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Security;
 
@@ -65,7 +66,8 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         if (message.Type == MessageType.Command) return age > DurableCommand.SendRetention;
         if (age <= SagaRetentionMin) return false;
 
-        // A saga is its own receipt.
+        // A saga is its own receipt. Jobs are not among the definitions.
+        if (message.IsJob) return age > JobPlan.Retention;
         var definitions = await sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
         return definitions.Any(definition => definition.Plan.Definition == message.Definition && age > definition.Plan.Retention);
     }

@@ -40,7 +40,10 @@ internal sealed partial class OutboxCourier(
         if (failure.IsFinal) return true;
 
         var age = time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(message.Since);
-        return failure.Code == WireNames.Of(ActorsErrorCode.NotFound) && age >= WaitForStart;
+        if (failure.Code != WireNames.Of(ActorsErrorCode.NotFound)) return false;
+
+        // A cancellation that waited for its job would cancel the one that its sender enqueues next.
+        return message.Type == MessageType.CancelJob || age >= WaitForStart;
     }
 
     private async Task<Delivery> FailAsync(OutboxMessage message, Failure failure, CancellationToken cancellationToken)

@@ -104,6 +104,20 @@ public sealed class JobMessageTests(SqliteBooks app)
     }
 
     [Fact]
+    public async Task A_cancellation_of_no_job_leaves_a_later_job_with_its_id_alone()
+    {
+        var options = new JobOptions { Id = "cancelled-first", Delay = TimeSpan.FromMinutes(20) };
+        await app.SaveAsync(books => books.CancelJob<Memo>(options.Id));
+        await app.SaveAsync(books => books.Enqueue(new Memo(options.Id), options));
+
+        Assert.Empty(await app.DropFailedAsync(options.Id));
+        await app.Host.AdvanceAsync(TimeSpan.FromMinutes(10));
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        Assert.Equal(JobStatus.Scheduled, (await app.Host.Client.Jobs.Get<Memo>(options.Id).DescribeAsync(Cancel)).Status);
+    }
+
+    [Fact]
     public async Task A_job_that_a_failed_save_has_left_in_the_context_is_not_added_again()
     {
         await using var books = app.NewContext();

@@ -18,11 +18,15 @@ internal static class JobPlan
     /// <summary>The code of a job that has thrown <see cref="JobFailedException"/>.</summary>
     internal const string FailedCode = "job-failed";
 
+    /// <summary>How long a job is kept after its end, and its id with it.</summary>
+    internal static TimeSpan Retention { get; } = TimeSpan.FromDays(30);
+
     internal static TimeSpan KeyLifetime => DurableCommand.StepRetention;
 
     internal static SagaPlan Of(SagaPlan plan) => plan with
     {
         Hash = Hash,
+        Retention = Retention,
         Steps = plan.Steps is [var run, var hold] ? [run with { Hold = HoldStep }, hold with { Do = null }] : plan.Steps,
     };
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Actors.Contracts;
 using Actors.Jobs;
 using Actors.Records;
 

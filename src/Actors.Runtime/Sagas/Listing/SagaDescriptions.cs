@@ -42,7 +42,7 @@ internal static class SagaDescriptions
         Parent = state.Parent?.Saga,
         Context = state.Metadata?.Context,
         DueAt = state.DueAt,
-        JobStatus = state.Job is null ? null : JobMachine.StatusOf(state),
+        JobStatus = state.Job is null ? null : JobStates.StatusOf(state),
         Progress = state.Job?.Progress,
         JobRevision = state.Job?.Revision,
         ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,

@@ -104,7 +104,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         {
             // The store finds rows by one tag only.
             if (await search.AllAsync(ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyJobsToCheck);
-            await foreach (var status in rows.Select(search.Match).OfType<SagaState>().Select(JobMachine.StatusOf))
+            await foreach (var status in rows.Select(search.Match).OfType<SagaState>().Select(JobStates.StatusOf))
             {
                 counts[status] = counts.GetValueOrDefault(status) + 1;
             }

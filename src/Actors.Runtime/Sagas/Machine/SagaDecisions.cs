@@ -22,7 +22,7 @@ internal static class SagaDecisions
         RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? eventType = null)
     {
         next = SagaFamily.NoteReport(SagaFamily.NoteStuckChild(image, next));
-        next = JobMachine.NoteRevision(image, next);
+        next = JobStates.NoteRevision(image, next);
 
         // A sweeper must find a saga with duties at once, unless it is ready: then its driver carries them out.
         if (SagaDuties.Any(next) && !next.Phase().IsReady()) due = DueChange.In(TimeSpan.Zero);

@@ -16,7 +16,7 @@ internal static class SagaFacets
     {
         var tags = saga.Tags.Select(TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
         if (saga is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
-        if (saga.Job is not null) tags = tags.Append(JobTag).Append(TagOfJobStatus(JobMachine.StatusOf(saga)));
+        if (saga.Job is not null) tags = tags.Append(JobTag).Append(TagOfJobStatus(JobStates.StatusOf(saga)));
         return new Facets(WireNames.Of(saga.Status), [.. tags]);
     }
 

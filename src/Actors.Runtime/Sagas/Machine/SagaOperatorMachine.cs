@@ -98,7 +98,7 @@ internal static class SagaOperatorMachine
     /// <summary>Whether the saga already compensates or was cancelled, so that a cancellation has nothing left to do.</summary>
     private static bool IsCancelled(SagaState saga)
     {
-        if (saga.Job is not null) return JobMachine.StatusOf(saga) == JobStatus.Cancelled;
+        if (saga.Job is not null) return JobStates.StatusOf(saga) == JobStatus.Cancelled;
         if (!saga.IsFinal()) return saga.Direction == SagaDirection.Backward;
         return saga is { Status: SagaStatus.Compensated, Cause.Code: SagaErrorCodes.Cancelled };
     }
@@ -112,7 +112,7 @@ internal static class SagaOperatorMachine
             SagaVerb.Pause when !phase.ContinuesByItself() => Conflict("Only a saga that continues by itself can be paused."),
             SagaVerb.Terminate when phase == SagaPhase.Ended => Conflict("It has already ended."),
             SagaVerb.Resume when phase != SagaPhase.Paused => Conflict("Only a paused saga can be resumed."),
-            SagaVerb.Retry when plan is not null && JobMachine.CanRunNow(saga) => null,
+            SagaVerb.Retry when plan is not null && JobStates.CanRunNow(saga) => null,
             SagaVerb.Retry when request.NotExecuted is null && phase is not (SagaPhase.Stuck or SagaPhase.Delayed)
                 => Conflict("Only a saga that is stuck, or waits for its next attempt, can be retried."),
 

@@ -47,7 +47,7 @@ internal static class SagaRetries
 
         // A request that is held back keeps its place, and a method that has timed out may still run.
         var isIdle = !shown.Failure.Kind.IsPending() && shown.Failure.Code != SagaErrorCodes.Timeout;
-        if (isStored) return context.Sleep(isIdle ? JobMachine.MakeWay(next) : next, until: context.Now.Utc + delay);
+        if (isStored) return context.Sleep(isIdle ? JobStates.MakeWay(next) : next, until: context.Now.Utc + delay);
         return SagaDecisions.Write(context.Image, next, wait, DueChange.Keep);
     }
 
