@@ -3,7 +3,6 @@ using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Storage;
-using Actors.Telemetry;
 
 namespace Actors.Sagas;
 
@@ -71,8 +70,7 @@ internal sealed class SagaCommitter(
     {
         if (decision.Events.IsDefaultOrEmpty) return decision;
         var context = decision.Next?.Metadata?.Context;
-        if (context is null && ActorsContext.Current.Count == 0) return decision;
-        var events = decision.Events.Select(one => one with { Metadata = new Metadata(one.Metadata?.Trace ?? Traces.Current, context) });
+        var events = decision.Events.Select(one => one with { Metadata = new Metadata(one.Metadata?.Trace, context) });
         return decision with { Events = [.. events] };
     }
 
