@@ -22,6 +22,7 @@ internal static class OrleansLogLevels
         ("Actors.Cluster.StoreIdService", LogLevel.Warning),
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
         ("Actors.Sagas.SagaBuildService", LogLevel.Warning),
+        ("Actors.Erasure.RunningMethodService", LogLevel.Warning),
 
         // Twice a second while a client waits for its silos. SiloRetryFilter logs it once, with the name of the cluster.
         ("Orleans.Messaging.GatewayManager", LogLevel.Error),

@@ -48,8 +48,11 @@ public static class ActorsConsoleEndpointRouteBuilderExtensions
         headers.Vary = HeaderNames.AcceptEncoding;
         headers["Referrer-Policy"] = "no-referrer";
         if (file is null) headers.Link = Modules.Value;
-        var compressed = found.Gzip is not null && context.Request.Headers.AcceptEncoding.ToString().Contains("gzip", StringComparison.OrdinalIgnoreCase);
-        if (compressed) headers.ContentEncoding = "gzip";
-        return Results.Bytes(compressed ? found.Gzip! : found.Content, found.ContentType, entityTag: new EntityTagHeaderValue($"\"{found.Tag}\"", isWeak: true));
+        var accepted = context.Request.GetTypedHeaders().AcceptEncoding.Where(encoding => encoding.Quality is not 0).ToList();
+        var compressed = found.Compressed.FirstOrDefault(
+            form => accepted.Exists(encoding => encoding.Value.Equals(form.Encoding, StringComparison.OrdinalIgnoreCase)));
+        if (compressed is not null) headers.ContentEncoding = compressed.Encoding;
+        var tag = new EntityTagHeaderValue($"\"{found.Tag}\"", isWeak: true);
+        return Results.Bytes(compressed?.Content ?? found.Content, found.ContentType, entityTag: tag);
     }
 }

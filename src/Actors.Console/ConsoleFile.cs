@@ -7,10 +7,10 @@ namespace Actors.Hosting;
 
 /// <summary>A file of the console. They are read from the assembly when the console is opened for the first time.</summary>
 /// <param name="Content">The file as it is.</param>
-/// <param name="Gzip">The file compressed, or null if that would not make it smaller.</param>
+/// <param name="Compressed">The file in each encoding that makes it smaller, the smallest first.</param>
 /// <param name="ContentType">Its media type.</param>
 /// <param name="Tag">Changes with its content.</param>
-internal sealed record ConsoleFile(byte[] Content, byte[]? Gzip, string ContentType, string Tag)
+internal sealed record ConsoleFile(byte[] Content, IReadOnlyList<EncodedFile> Compressed, string ContentType, string Tag)
 {
     internal const string Page = "index.html";
 
@@ -29,15 +29,27 @@ internal sealed record ConsoleFile(byte[] Content, byte[]? Gzip, string ContentT
             var content = new byte[stream.Length];
             stream.ReadExactly(content);
             var type = ContentTypes.TryGetContentType(name, out var known) ? known : "application/octet-stream";
-            var gzip = Compress(content);
-            return new ConsoleFile(content, gzip.Length < content.Length ? gzip : null, type, Convert.ToHexStringLower(SHA256.HashData(content))[..16]);
+            return new ConsoleFile(content, CompressAll(content), type, Convert.ToHexStringLower(SHA256.HashData(content))[..16]);
         });
     }
 
-    private static byte[] Compress(byte[] content)
+    private static List<EncodedFile> CompressAll(byte[] content)
+    {
+        EncodedFile[] forms =
+        [
+            new("br", Compress(content, into => new BrotliStream(into, CompressionLevel.SmallestSize))),
+            new("gzip", Compress(content, into => new GZipStream(into, CompressionLevel.SmallestSize))),
+        ];
+        return [.. forms.Where(form => form.Content.Length < content.Length).OrderBy(form => form.Content.Length)];
+    }
+
+    private static byte[] Compress(byte[] content, Func<Stream, Stream> open)
     {
         using var compressed = new MemoryStream();
-        using (var gzip = new GZipStream(compressed, CompressionLevel.SmallestSize)) gzip.Write(content);
+        using (var encoder = open(compressed)) encoder.Write(content);
         return compressed.ToArray();
     }
 }
+
+/// <summary>A file in one content encoding.</summary>
+internal sealed record EncodedFile(string Encoding, byte[] Content);

@@ -48,7 +48,7 @@ public sealed class ScheduledJobTests : IAsyncLifetime
         Assert.Equal([created.Next[0], created.Next[1], requested.DueAt], _runs.Select(run => run.DueAt));
         Assert.All(_runs, run => Assert.Equal("acme", run.Context["tenant"]));
         var job = await _host.Client.Jobs.Get<Digest>(requested.Id).DescribeAsync(Cancel);
-        Assert.Equal(["schedule:digest", "t:acme"], job.Tags.Order());
+        Assert.Equal(["schedule:digest", "t:acme", "tenant:acme"], job.Tags.Order());
         Assert.Null((await Schedules.DescribeAsync("declared", Cancel))!.Context);
     }
 

@@ -195,9 +195,9 @@ internal sealed record SagaState
     /// </summary>
     public Metadata? Metadata { get; init; }
 
-    public string? Trace => Metadata?.Trace;
+    internal string? Trace => Metadata?.Trace;
 
-    public ActorsContext Context => Metadata?.Context ?? ActorsContext.Empty;
+    internal ActorsContext Context => Metadata?.Context ?? ActorsContext.Empty;
 
     /// <summary>The time of the occurrence or the job that the saga was started for; null if it was due at its start.</summary>
     public DateTimeOffset? DueAt { get; init; }

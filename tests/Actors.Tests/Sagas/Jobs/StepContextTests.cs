@@ -81,7 +81,7 @@ public sealed class StepContextTests(JobHost host)
     [Fact]
     public async Task A_tenant_leaves_by_the_tag_of_its_context_but_not_from_its_own_job()
     {
-        var (tenant, actors) = (NewId(), host.Host.Client);
+        var (tenant, actors) = ($"t{NewId()}", host.Host.Client);
         JobHandle waiting, leaving;
         using (ActorsContext.Set("tenant", tenant))
         {

@@ -21,15 +21,28 @@ public sealed class SagaRowTests
         "callSince":"2027-01-01T00:00:03+00:00","waitTime":"00:00:04","inProgressSince":{"a":"2027-01-01T00:00:05+00:00"},
         "cause":{"step":"a","code":"b","detail":"c"},"lastError":{"step":"d","code":"e","detail":"f"},"driver":"silo","takeOvers":3,
         "retryAt":"2027-01-01T00:00:06+00:00","deadlineAt":"2027-01-01T00:00:07+00:00","lastAction":"x",
-        "startedAt":"2027-01-01T00:00:08+00:00","updatedAt":"2027-01-01T00:00:09+00:00","version":10,"trace":"t","tags":["vip"],
+        "startedAt":"2027-01-01T00:00:08+00:00","updatedAt":"2027-01-01T00:00:09+00:00","version":10,
+        "metadata":{"trace":"t","context":{"Tenant":"acme"}},"dueAt":"2027-01-01T00:00:11+00:00",
+        "job":{"revision":9,"progress":{"percent":5,"message":"m"},"cancellation":{"step":"g","code":"h","detail":"i"}},"tags":["vip"],
         "history":[{"at":"2027-01-01T00:00:10+00:00","op":"start","outcome":"accepted","attempt":0}]}
         """.ReplaceLineEndings("");
 
     [Fact]
     public void A_row_with_every_member_is_written_as_it_was_read()
     {
-        Assert.Equal(typeof(SagaRow).GetProperties().Length, JsonNode.Parse(FullRow)!.AsObject().Count);
+        // The member "trace" is only read.
+        Assert.Equal(typeof(SagaRow).GetProperties().Length - 1, JsonNode.Parse(FullRow)!.AsObject().Count);
         Assert.Equal(FullRow, StateJson.Write(StateJson.Read<SagaState>(FullRow)));
+    }
+
+    [Fact]
+    public void The_trace_of_a_released_row_is_read_into_its_metadata()
+    {
+        var row = JsonNode.Parse(FullRow)!.AsObject();
+        row.Remove("metadata");
+        row["trace"] = "released";
+
+        Assert.Equal(new Metadata("released"), StateJson.Read<SagaState>(row.ToJsonString()).Metadata);
     }
 
     [Fact]
