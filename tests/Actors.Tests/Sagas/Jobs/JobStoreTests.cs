@@ -65,7 +65,9 @@ public sealed class JobStoreTests(SharedPostgres postgres)
     {
         var store = host.Grains.GetRecordGrain<IStoreGrain>(GrainTypes.Store, "0");
         var spare = (await store.DescribeAsync(Cancel)).Databases[1].Id;
-        Assert.Null((await store.PlanAsync(new StoreChange(spare, IsDrain: false), Cancel)).Refusal);
+
+        // A restored store refuses a move until it grants locks again.
+        await Eventually.HoldsAsync(async () => (await store.PlanAsync(new StoreChange(spare, IsDrain: false), Cancel)).Refusal is null);
         await Eventually.HoldsAsync(async () => (await store.DescribeAsync(Cancel)).Plan is null);
     }
 
