@@ -44,5 +44,6 @@ internal static class FilteredCalls
         async Task StartAsync() => await inner().ConfigureAwait(false);
     }
 
-    private static InvalidOperationException Mistake(IActorsFilter filter, string what) => new($"The filter {filter.GetType().Name} {what}.");
+    private static InvalidOperationException Mistake(IActorsFilter filter, string what)
+        => new($"The filter {filter.GetType().Name} {what}.");
 }

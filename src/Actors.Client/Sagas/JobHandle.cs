@@ -48,7 +48,7 @@ public sealed class JobHandle
     /// returns, the job has succeeded. Nothing is undone.
     /// </summary>
     /// <exception cref="ActorsException">
-    /// The job has succeeded (<see cref="ActorsErrorCode.SagaNotCancellable"/>), or does not exist (<see cref="ActorsErrorCode.NotFound"/>).
+    /// The job has succeeded (<see cref="ActorsErrorCode.SagaNotCancellable"/>), or does not exist.
     /// </exception>
     public Task<JobDescription> CancelAsync(string? reason = null, CancellationToken cancellationToken = default)
         => ActAsync(() => Saga.CancelAsync(reason, cancellationToken), cancellationToken);

@@ -36,10 +36,12 @@ public sealed class SignupsTests(OrdersTests.Postgres postgres) : IClassFixture<
         const int Jobs = Tenants * (ContactsOfTenant + MailsOfTenant);
         await Eventually.ReadAsync(() => CountAsync("store", Succeeded), jobs => jobs >= Jobs, timeout: TimeSpan.FromMinutes(4));
         Assert.Equal(2000, await CountAsync("app", "\"Contacts\""));
-        Assert.Equal(2000, await CountAsync("app", "(select distinct \"Name\" from \"Contacts\" where \"Name\" like \"Tenant\" || '-%') own"));
+        const string OfOwnTenant = """(select distinct "Name" from "Contacts" where "Name" like "Tenant" || '-%') own""";
+        Assert.Equal(2000, await CountAsync("app", OfOwnTenant));
         Assert.Equal(Tenants * MailsOfTenant, _mails.DistinctBy(one => one.Key).Count());
         var times = _mails.Select(one => one.At).Order().ToList();
-        Assert.All(times.Zip(times.Skip(10)), eleven => Assert.True(Stopwatch.GetElapsedTime(eleven.First, eleven.Second).TotalSeconds >= 1));
+        var spansOfEleven = times.Zip(times.Skip(10), Stopwatch.GetElapsedTime);
+        Assert.InRange(spansOfEleven.Min(), TimeSpan.FromSeconds(1), TimeSpan.MaxValue);
     }
 
     private static WebProcess Silo(string app, string store, string mail) => new("Signups", new Dictionary<string, string>

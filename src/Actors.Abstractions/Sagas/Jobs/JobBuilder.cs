@@ -21,7 +21,7 @@ public sealed class JobBuilder<TInput>
     /// Lets at most a number of jobs with the same key run at once, in the whole cluster. The others wait in order, which uses no attempt
     /// and no timeout. A job gives its place up while it waits 5 s or more for a retry, and when it has failed.
     /// </summary>
-    /// <param name="key">Returns the name of a semaphore, such as one for each tenant. Other jobs, sagas and processes can share it.</param>
+    /// <param name="key">Returns a lock's name, such as one for each tenant. Other jobs, sagas and processes can share it.</param>
     /// <param name="permits">How many can run at once. 1 to 1,000.</param>
     /// <exception cref="InvalidOperationException">The job already has such a limit.</exception>
     public JobBuilder<TInput> Hold(Func<SagaContext<TInput>, string> key, int permits = 1)

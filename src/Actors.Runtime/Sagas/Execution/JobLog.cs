@@ -30,6 +30,6 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Job '{Job}/{JobId}' was cancelled while it ran, and has still succeeded. To let it stop, pass its cancellation token on.")]
+        Message = "Job '{Job}/{JobId}' was cancelled while it ran, and has still succeeded. Pass its cancellation token on.")]
     private partial void LogNotCancelled(string job, string jobId);
 }

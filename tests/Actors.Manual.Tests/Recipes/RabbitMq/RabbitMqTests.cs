@@ -47,8 +47,8 @@ public sealed class RabbitMqTests
         var published = await Eventually.ReadAsync(() => channel.BasicGetAsync("received", autoAck: true), message => message is not null);
         Assert.Equal("d-1"u8.ToArray(), published!.BasicProperties.Headers!["subject"]);
 
-        ValueTask PublishAsync(string? id, string json)
-            => channel.BasicPublishAsync("", "deliveries", mandatory: true, new BasicProperties { MessageId = id }, Encoding.UTF8.GetBytes(json));
+        ValueTask PublishAsync(string? id, string json) => channel.BasicPublishAsync(
+            "", "deliveries", mandatory: true, new BasicProperties { MessageId = id }, Encoding.UTF8.GetBytes(json));
     }
 
     public sealed class Receive(ConcurrentQueue<Delivery> received) : IJob<Delivery>

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Model.Features;
 
-/// <summary>Each customer is a tenant with jobs. They fail while its handlers do, and have a lock for each tenant and a rate limit.</summary>
+/// <summary>Each customer is a tenant with jobs. They fail while its handlers do, and have the tenant's lock and a rate limit.</summary>
 internal sealed class Jobs : Feature
 {
     private readonly List<Expected> _open = [];
@@ -74,7 +74,8 @@ internal sealed class Jobs : Feature
             var found = await Client.Jobs.Get<Statement>(job.Id).DescribeAsync();
             var runs = _runs.All.Where(run => run.Id == job.Id).ToList();
             var detail = $"{job.Id} is {found.Status}: {string.Join(", ", runs)}";
-            var tenants = runs.Select(run => run.Tenant).Concat(events.Where(one => one.Key == job.Id).Select(one => one.Context["tenant"]));
+            var ofEvents = events.Where(one => one.Key == job.Id).Select(one => one.Context.GetValueOrDefault("tenant"));
+            var tenants = runs.Select(run => run.Tenant).Concat(ofEvents);
             World.Require(tenants.All(tenant => tenant == job.Tenant), "A job and its events have its tenant", detail);
             World.Require(runs.DistinctBy(run => run.Key).Count() <= 1, "A job has one key", detail);
             World.Require(runs.TrueForAll(run => run.At >= job.DueAt - TimeSpan.FromSeconds(1)), "A job waits for its time", detail);
@@ -83,7 +84,8 @@ internal sealed class Jobs : Feature
             if (found.Status == JobStatus.Scheduled && found.DueAt > World.Now - TimeSpan.FromMinutes(1)) continue;
 
             var hasSucceeded = found.Status == JobStatus.Succeeded && runs.Exists(run => run.HasReturned);
-            World.Require(hasSucceeded || (found.Status == JobStatus.Cancelled && job.MayBeCancelled), "A job runs unless cancelled", detail);
+            var isCancelled = found.Status == JobStatus.Cancelled && job.MayBeCancelled;
+            World.Require(hasSucceeded || isCancelled, "A job runs unless cancelled", detail);
             _open.Remove(job);
         }
     }

@@ -91,7 +91,8 @@ public sealed class JobHost : SharedHost
         // As a query filter of a DbContext does, this reads the tenant when the service is created.
         private readonly Tenant _tenant = new() { Id = tenant.Id };
 
-        public Task RunAsync(Letter input, JobContext job, CancellationToken cancellationToken) => RunAsync(input.Text, job, cancellationToken);
+        public Task RunAsync(Letter input, JobContext job, CancellationToken cancellationToken)
+            => RunAsync(input.Text, job, cancellationToken);
 
         public Task RunAsync(Fragile input, JobContext job, CancellationToken cancellationToken)
             => RunAsync(input.Text, job, cancellationToken);
@@ -154,7 +155,8 @@ public sealed class JobHost : SharedHost
 
         public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             Dictionary<string, object?> values = [];
             _scopes?.ForEachScope(Add, values);

@@ -61,7 +61,8 @@ public sealed class JobRegistrationTests
         await host.RestartAsync(crash: true);
         await host.AdvanceAsync(TimeSpan.FromHours(1));
 
-        JobHandle[] jobs = [host.Client.Jobs.Get<Letter>("running"), host.Client.Jobs.Get<Letter>("waiting"), host.Client.Jobs.Get<Fragile>("later")];
+        var client = host.Client.Jobs;
+        JobHandle[] jobs = [client.Get<Letter>("running"), client.Get<Letter>("waiting"), client.Get<Fragile>("later")];
         Assert.All(await Task.WhenAll(jobs.Select(StopAsync)), job => Assert.Equal(JobStatus.Succeeded, job.Status));
     }
 

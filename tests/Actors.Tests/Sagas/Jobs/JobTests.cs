@@ -87,7 +87,8 @@ public sealed class JobTests(JobHost host)
     public async Task A_delayed_job_runs_at_its_time_and_knows_it()
     {
         DateTimeOffset? dueAt = null;
-        var job = await host.EnqueueAsync(new Letter(), (run, _, _) => Task.FromResult(dueAt = run.DueAt), new() { Delay = TimeSpan.FromDays(2) });
+        var job = await host.EnqueueAsync(
+            new Letter(), (run, _, _) => Task.FromResult(dueAt = run.DueAt), new() { Delay = TimeSpan.FromDays(2) });
 
         await host.Host.AdvanceAsync(TimeSpan.FromHours(47));
         var scheduled = await job.DescribeAsync(Cancel);
@@ -141,7 +142,8 @@ public sealed class JobTests(JobHost host)
         var (key, finish) = (NewId(), new TaskCompletionSource());
         var job = await host.EnqueueAsync(new Limited(key), (_, _, _) => finish.Task);
         await Eventually.HoldsAsync(() => host.Script.CallsOf(job.Id).Length == 1);
-        var next = await host.EnqueueAsync(new Limited(key), (_, _, _) => finish.Task.IsCompleted ? finish.Task : throw new JobFailedException(""));
+        var next = await host.EnqueueAsync(
+            new Limited(key), (_, _, _) => finish.Task.IsCompleted ? finish.Task : throw new JobFailedException(""));
 
         Assert.Equal(JobStatus.Running, (await job.CancelAsync(cancellationToken: Cancel)).Status);
         await UntilAsync(next, waiting => waiting.Status == JobStatus.Scheduled);

@@ -37,7 +37,8 @@ public sealed class StepContextTests(JobHost host)
     public async Task Steps_children_and_undos_run_in_the_context_of_the_start(string? tenant)
     {
         SagaHandle saga;
-        using (ActorsContext.Set("tenant", tenant)) saga = await host.Host.Client.Sagas.StartAsync<Onboard>(NewId(), new Letter(), null, Cancel);
+        var sagas = host.Host.Client.Sagas;
+        using (ActorsContext.Set("tenant", tenant)) saga = await sagas.StartAsync<Onboard>(NewId(), new Letter(), null, Cancel);
         await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Step == "confirm");
 
         using (ActorsContext.Set("tenant", "operator")) await saga.CancelAsync(cancellationToken: Cancel);
