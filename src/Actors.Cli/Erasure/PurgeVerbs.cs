@@ -37,6 +37,7 @@ internal static class PurgeVerbs
         });
 
     private static string? FindLeft(JsonNode result) => result["unfinished"]?.GetValue<long>() is > 0 and { } left
-        ? $"Records that still have the tag: {left}. Find the work with 'actors saga list --tag', let it end, and purge again."
+        ? $"Records that still have the tag: {left}. Find the work with 'actors job list --tag' and 'actors saga list --tag', "
+            + "let it end, and purge again."
         : null;
 }

@@ -20,7 +20,7 @@ internal static class JobHealth
             SagaErrorCodes.DoubtExpired => $"Check whether they have run. Cancel them, and enqueue new ones if not. See one: {Show(jobs)}",
             _ => $"Fix the cause, then: actors job retry-all {filter}",
         };
-        return new Finding(IsGood: false, $"Failed jobs '{name}': {CountOf(jobs)}. {SagaHealth.ErrorOf(jobs)}", advice);
+        return new Finding(IsGood: false, $"Failed jobs '{name}': {CountOf(jobs)}. For example: {SagaHealth.ErrorOf(jobs)}", advice);
     }
 
     internal static Finding ExplainDelayed(JsonNode jobs) => new(

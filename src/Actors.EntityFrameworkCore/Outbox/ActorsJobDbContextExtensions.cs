@@ -29,6 +29,7 @@ public static class ActorsJobDbContextExtensions
         var (job, refusal) = JobRequest.Read(input, options, writer.Now);
         Messages.Require(refusal);
         LostValues.Refuse(input);
+        RequireKey(context, input);
         var message = Messages.Job(job, hasGeneratedId: options?.Id is null, dropIfEnqueued);
         writer.CheckAndAdd(context, message);
 
@@ -49,5 +50,17 @@ public static class ActorsJobDbContextExtensions
     /// </code>
     /// </example>
     public static void CancelJob<TInput>(this DbContext context, string id, string? reason = null)
-        => OutboxWriter.Of(context).CheckAndAdd(context, Messages.CancelJob(JobAttribute.NameOf(typeof(TInput)), id, reason));
+    {
+        Messages.Require(JobRequest.ValidateInputType(typeof(TInput)));
+        OutboxWriter.Of(context).CheckAndAdd(context, Messages.CancelJob(JobAttribute.NameOf(typeof(TInput)), id, reason));
+    }
+
+    /// <summary>The input is copied now, so the job would not get a key that the save generates.</summary>
+    private static void RequireKey(DbContext context, object input)
+    {
+        if (context.Model.FindEntityType(input.GetType())?.FindPrimaryKey() is null || context.Entry(input).IsKeySet) return;
+        throw new InvalidOperationException(
+            $"This {input.GetType().Name} has no key yet, so its job would not get one. Begin a transaction, save the row, "
+            + "enqueue the job, save again, and commit.");
+    }
 }

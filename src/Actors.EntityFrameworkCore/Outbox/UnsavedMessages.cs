@@ -1,3 +1,4 @@
+using Actors.Jobs;
 using Microsoft.EntityFrameworkCore;
 
 namespace Actors.EntityFrameworkCore;
@@ -39,6 +40,7 @@ internal sealed class UnsavedMessages(DbContext context)
         if (message.IsJob) RequireNotCancelled(message);
 
         _all.Add(message);
+        UnsavedWork.Add(message.IsJob ? message.Subject : message.Target, () => _endedSaves > run.Save);
         _lastOfNames[(message.Address, message.Name)] = (message, run);
         Order(message);
 

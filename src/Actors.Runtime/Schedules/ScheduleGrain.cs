@@ -32,9 +32,11 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
 
         var stored = Cell.Image.State?.Schedule.Target;
         var isSame = stored is not null && await targets.IsSameAsync(Name, stored, target, Cell.Now.Utc, cancellationToken);
-        var caller = ActorsContext.Current;
+        var (caller, before) = (ActorsContext.Current, Cell.Image.State?.Context);
         var outcome = await Cell.ExecuteAsync(
             (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null, caller));
+        var isTakenOver = before?.Any(value => caller.GetValueOrDefault(value.Key, value.Value) != value.Value) is true;
+        if (isTakenOver && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
         Report(outcome);
         return await ReplyAsync(outcome);
     }
@@ -166,6 +168,12 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The schedule '{Schedule}' was interrupted. The next sweep continues.")]
     private partial void LogInterrupted(Exception exception, string schedule);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The schedule '{Schedule}' had the context {Before}, and was replaced in the context {After}. "
+            + "If two tenants use this name, the first has lost its schedule. Put the tenant into the name.")]
+    private partial void LogOtherContext(string schedule, string before, string after);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "An attempt of the scheduled run '{Run}' has failed. Retrying.")]
     private partial void LogAttemptFailed(Exception exception, string run);

@@ -131,7 +131,13 @@ internal sealed record Memo(string Text);
 internal sealed class WriteMemo(Books books) : IJob<Memo>
 {
     public Task RunAsync(Memo input, JobContext job, CancellationToken cancellationToken)
-        => books.ExecuteOnceAsync(job, () => books.WriteAsync(input.Text + job.Context.GetValueOrDefault("tenant")), cancellationToken);
+    {
+        if (input.Text == "forgets") return Task.FromResult(books.Enqueue(new Memo("forgotten")));
+        if (input.Text == "chains") return books.ExecuteOnceAsync(job, ChainAsync, cancellationToken);
+        return books.ExecuteOnceAsync(job, () => books.WriteAsync(input.Text + job.Context.GetValueOrDefault("tenant")), cancellationToken);
+
+        Task ChainAsync() => Task.FromResult(books.Enqueue(new Memo("chained")));
+    }
 }
 
 /// <summary>Copies entries that begin with "copy", and fails once after each commit.</summary>

@@ -117,6 +117,29 @@ public sealed class JobMessageTests(SqliteBooks app)
         Assert.Equal(JobStatus.Scheduled, (await app.Host.Client.Jobs.Get<Memo>(options.Id).DescribeAsync(Cancel)).Status);
     }
 
+    [Theory]
+    [InlineData("forgets", JobStatus.Failed)]
+    [InlineData("chains", JobStatus.Succeeded)]
+    public async Task A_job_succeeds_only_if_it_has_saved_what_it_has_enqueued(string text, JobStatus status)
+    {
+        var job = await app.Host.Client.Jobs.EnqueueAsync(new Memo(text), cancellationToken: Cancel);
+
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        Assert.Equal(status, (await job.DescribeAsync(Cancel)).Status);
+    }
+
+    [Fact]
+    public void A_row_without_its_key_is_no_input()
+    {
+        using var books = app.NewContext();
+        var line = books.Lines.Add(new Line { Text = "new" }).Entity;
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => books.Enqueue(line));
+
+        Assert.Contains("has no key yet", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_job_that_a_failed_save_has_left_in_the_context_is_not_added_again()
     {

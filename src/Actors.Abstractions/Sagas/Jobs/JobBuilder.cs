@@ -29,7 +29,7 @@ public sealed class JobBuilder<TInput>
         ArgumentNullException.ThrowIfNull(key);
         if (_hold is not null) throw new InvalidOperationException("It calls Hold twice. Use one key.");
         _hold = new SagaStepBuilder<TInput>(SagaPlanStep.Create(JobPlan.HoldStep, SagaStepClass.Hold));
-        _hold.Take(key, permits == 1 ? null : permits, timeout: null);
+        _hold.Take(job => RequireValid(key(job)), permits == 1 ? null : permits, timeout: null);
         return this;
     }
 
@@ -77,6 +77,9 @@ public sealed class JobBuilder<TInput>
         blueprint.BecomeJob();
         return blueprint;
     }
+
+    private static string RequireValid(string key)
+        => Names.Validate("key in the job's Hold", key) is { } wrong ? throw new InvalidOperationException(wrong.Detail) : key;
 
     private static async Task RunAsync<TJob>(TJob job, SagaContext<TInput> saga, CancellationToken cancellationToken)
         where TJob : IJob<TInput>

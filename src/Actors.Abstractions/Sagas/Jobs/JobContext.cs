@@ -13,7 +13,10 @@ public sealed class JobContext
     /// <summary>The same in every attempt of this job, and different for every other job. Pass it to the services that you call.</summary>
     public required string IdempotencyKey { get; init; }
 
-    /// <summary>1, and one more after each attempt that has failed. An operator's retry begins with 1 again.</summary>
+    /// <summary>
+    /// 1, and one more after each attempt that has failed. A job with 1 may have run before: an attempt that a crash has ended does not
+    /// count, and an operator's retry begins with 1 again.
+    /// </summary>
     public int Attempt { get; init; } = 1;
 
     /// <summary>When the job was due: its own time, that of its schedule's occurrence, or else when it was enqueued.</summary>

@@ -20,6 +20,7 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
     internal static (JobRequest Request, Refusal? Refusal) Read(object input, JobOptions? options, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(input);
+        if (ValidateInputType(input.GetType()) is { } wrong) return (new JobRequest("", "", "", DueAt: null, []), wrong);
         return Read(JobAttribute.NameOf(input.GetType()), ActorsJson.WriteRequest(input), options, now);
     }
 
@@ -36,12 +37,17 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
         return refusal is null ? (request with { DueAt = options.At ?? now + options.Delay }, null) : (request, refusal);
     }
 
-    /// <summary>Refuses the class of a job where its input is needed.</summary>
+    /// <summary>Refuses a type that cannot be the input of a job, such as the job's own class.</summary>
     internal static Refusal? ValidateInputType(Type type)
     {
         var job = Array.Find(type.GetInterfaces(), face => face.IsGenericType && face.GetGenericTypeDefinition() == typeof(IJob<>));
-        if (job is null || job.GenericTypeArguments[0] == type) return null;
-        return Invalid($"{type.Name} is the class of a job. Use its input, {job.GenericTypeArguments[0].Name}.");
+        if (job is not null && job.GenericTypeArguments[0] != type)
+        {
+            return Invalid($"{type.Name} is the class of a job. Use its input, {job.GenericTypeArguments[0].Name}.");
+        }
+
+        if (type.IsDefined(typeof(JobAttribute), inherit: false) || Names.ValidateType("job name", WireNames.Of(type)) is null) return null;
+        return Invalid($"The type {type.Name} cannot name a job. Pass a record that a job takes as its input.");
     }
 
     /// <param name="nonce">Random bits that are the same in all attempts of one call.</param>

@@ -19,11 +19,16 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
 
     internal void Failed(string code, string detail) => LogFailed(job, id, code, detail);
 
+    internal void Waiting(string code, string detail) => LogWaiting(job, id, code, detail);
+
     internal void NotCancelled() => LogNotCancelled(job, id);
 
     [LoggerMessage(Message = "Job '{Job}/{JobId}': attempt {Attempt} failed ({Code}): {Detail}")]
     private partial void LogAttemptFailed(
         LogLevel level, Exception? exception, string job, string jobId, int attempt, string code, string detail);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Job '{Job}/{JobId}' is waiting ({Code}): {Detail}")]
+    private partial void LogWaiting(string job, string jobId, string code, string detail);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Job '{Job}/{JobId}' has failed ({Code}): {Detail} Retry or cancel it.")]
     private partial void LogFailed(string job, string jobId, string code, string detail);

@@ -182,7 +182,7 @@ internal sealed class SagaDriver(
     /// <summary>Ends the activation. The next one can be on a silo whose build can execute the saga.</summary>
     private void Leave(CallOutcome.Failed why)
     {
-        log.Waiting(why);
+        log.Waiting(committer.Saga, why);
         host.Deactivate();
     }
 

@@ -80,6 +80,7 @@ internal sealed class SagaGrain(
             OnLateException = log.ThrewLate,
             OnFieldsLeftOut = log.FieldsLeftOut,
             OnOldKey = log.OldKey,
+            NoteQueued = isQueued => Committer.CommitAsync(context => JobMachine.NoteQueued(context, isQueued)),
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
         _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);

@@ -46,7 +46,11 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     internal void OldKey(string step) => LogOldKey(key, step);
 
-    internal void Waiting(CallOutcome.Failed why) => LogWaiting(key, why.Code, why.Detail);
+    internal void Waiting(SagaState? saga, CallOutcome.Failed why)
+    {
+        if (saga?.Job is null) LogWaiting(key, why.Code, why.Detail);
+        else new JobLog(saga.Definition, key.Key, logger).Waiting(why.Code, why.Detail);
+    }
 
     internal void Stuck(SagaState saga)
     {

@@ -12,6 +12,8 @@ namespace Actors.Sagas;
 internal readonly record struct DecisionContext(
     RecordImage<SagaState> Image, SagaPlan? KnownPlan, Moment Now, SagaOptions Options, string Process)
 {
+    private const int QueuedLeases = 4;
+
     /// <summary>The requests that have left, and whose outcomes the saga does not have.</summary>
     public InFlight InFlight { get; init; } = InFlight.Unknown;
 
@@ -23,6 +25,9 @@ internal readonly record struct DecisionContext(
 
     /// <summary>The due time of a saga that has just got its driver.</summary>
     public DueChange Lease => DueChange.In(Options.Lease);
+
+    /// <summary>A backlog can have thousands of jobs, and each renewal of a lease is a write.</summary>
+    public DueChange LeaseOf(SagaState saga) => saga.Job is { IsQueued: true } ? DueChange.In(Options.Lease * QueuedLeases) : Lease;
 
     /// <summary>Returns the context of a further decision in the same write, which starts from a changed saga.</summary>
     public DecisionContext With(SagaState? saga) => this with { Image = Image with { State = saga } };

@@ -21,6 +21,16 @@ internal static class JobMachine
         return context.End(ended, SagaStatus.Compensated);
     }
 
+    /// <summary>Stores that a job waits for a slot or a permit, or that it has got them.</summary>
+    public static SagaDecision NoteQueued(DecisionContext context, bool isQueued)
+    {
+        if (context.Saga is not { Job: { } job } saga || !saga.Phase().HasDriver()) return SagaDecisions.Keep(context.Image);
+        if (job.IsQueued == isQueued) return SagaDecisions.Keep(context.Image);
+        var isErrorOver = !isQueued && saga.LastError?.Code == SagaErrorCodes.HeldBack;
+        var next = saga with { Job = job with { IsQueued = isQueued }, LastError = isErrorOver ? null : saga.LastError };
+        return SagaDecisions.Write(context.Image, next, SagaAction.None.Instance, context.LeaseOf(next));
+    }
+
     /// <summary>Stores what a running job has reported.</summary>
     public static SagaDecision Report(DecisionContext context, JobProgress progress)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Actors.Jobs;
 using Actors.Records;
 
@@ -11,6 +12,10 @@ internal sealed record JobState
 
     /// <summary>What the job has last reported, or null.</summary>
     public JobProgress? Progress { get; init; }
+
+    /// <summary>Whether the job waits for a slot or a permit. It is cleared by a write before the method is called.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsQueued { get; init; }
 
     /// <summary>The cancellation that has arrived during an attempt, or null. The job makes no further attempt.</summary>
     public SagaError? Cancellation { get; init; }
@@ -48,7 +53,11 @@ internal static class JobStates
         return saga.Phase().IsHalted() || (saga.Phase().IsAsleep() && !saga.AwaitsNotice());
     }
 
-    private static bool IsHeldBack(SagaState job) => job.Holds is not null && !SagaHolds.Live(job).Any(hold => hold.Token is not null);
+    private static bool IsHeldBack(SagaState job)
+    {
+        if (job.Job!.IsQueued) return true;
+        return SagaHolds.Live(job).Any(hold => hold.Token is null);
+    }
 
     private static (JobStatus, long, int, SagaError?, DateTimeOffset?, JobProgress?) Shown(SagaState job)
         => (StatusOf(job), job.Version, job.Attempts, job.LastError, job.RetryAt, job.Job!.Progress);

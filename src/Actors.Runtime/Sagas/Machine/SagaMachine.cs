@@ -107,7 +107,7 @@ internal static class SagaMachine
     public static SagaDecision Renew(DecisionContext context)
     {
         if (!context.Saga.Phase().IsReady()) return SagaDecisions.Keep(context.Image);
-        return SagaDecisions.Write(context.Image, context.Saga!, SagaAction.None.Instance, context.Lease);
+        return SagaDecisions.Write(context.Image, context.Saga!, SagaAction.None.Instance, context.LeaseOf(context.Saga!));
     }
 
     /// <summary>
@@ -134,7 +134,9 @@ internal static class SagaMachine
         {
             Status = saga.Direction.ActiveStatus(),
             Driver = context.Process,
-            TakeOvers = driverEnded ? saga.TakeOvers + 1 : saga.TakeOvers,
+
+            // A job that has only waited cannot have ended its process.
+            TakeOvers = driverEnded && saga.Job is not { IsQueued: true } ? saga.TakeOvers + 1 : saga.TakeOvers,
             RetryAt = null,
             HasNews = saga.HasNews && !isNotified,
             LastError = isErrorOver ? null : saga.LastError,

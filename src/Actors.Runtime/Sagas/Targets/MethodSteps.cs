@@ -22,6 +22,7 @@ internal sealed class MethodSteps : StepTarget
     {
         var command = request.Command with
         {
+            IsJob = request.Call.State.Job is not null,
             Invocation = InvocationOf(request.Call, request.Command),
             OnFieldsLeftOut = fault => sender.OnFieldsLeftOut(request.Call.Step.Name, fault),
         };

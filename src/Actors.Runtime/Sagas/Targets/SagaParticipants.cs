@@ -2,6 +2,7 @@ using System.Text;
 using Actors.Commands;
 using Actors.Contracts;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Outbound;
 using Actors.Records;
 using Actors.Upgrades;
@@ -59,7 +60,11 @@ internal sealed class SagaParticipants(
     {
         WrittenValue result = default!;
         var call = new ActorsCall { Context = ActorsContext.Current, Target = command.Callee!, CancellationToken = cancellationToken };
+        var unsaved = command.IsJob ? UnsavedWork.Begin() : null;
         await FilteredCalls.RunAsync(scope, call, CallMethodAsync).ConfigureAwait(false);
+
+        // Only now, because a filter can save for the job.
+        unsaved?.RequireSaved();
         return result;
 
         async Task CallMethodAsync() => result = await command.Invoke!(scope, command.Invocation, cancellationToken).ConfigureAwait(false);

@@ -108,7 +108,7 @@ internal static class StepFailures
     internal static CallOutcome.Failed Withdrawn() => Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, NotWanted);
 
     internal static CallOutcome.Failed NeedsBuild(FailureKind kind, string code, string detail)
-        => Create(kind, code, $"{detail} The saga continues when a build that can execute it is deployed.");
+        => Create(kind, code, $"{detail} It continues when a build that can execute it is deployed.");
 
     internal static CallOutcome.Failed Create(FailureKind kind, string code, string detail)
         => new(kind, code, detail.Length <= DetailLengthMax ? detail : detail[..DetailLengthMax]);

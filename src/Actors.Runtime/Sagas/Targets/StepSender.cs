@@ -7,6 +7,11 @@ namespace Actors.Sagas.Targets;
 /// <summary>Sends a command through the saga's grain if the saga still wants it, and waits for its reply until the timeout.</summary>
 internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider time, SagaLimits? limits = null)
 {
+    private static readonly TimeSpan UnshownWait = TimeSpan.FromSeconds(1);
+
+    /// <summary>Stores whether a job waits for its limits, and returns when that is durable.</summary>
+    internal Func<bool, Task> NoteQueued { get; init; } = static _ => Task.CompletedTask;
+
     /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
@@ -38,8 +43,10 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         if (isUnlimited) return await SendAsync(step, command, call, timeout, stopping);
 
         CallLimit? limit = command.ConcurrencyMax is { } calls ? new CallLimit(step.Destination, calls) : null;
-        return await SendWithinAsync(limit, step, command, call, timeout, stopping)
-            ?? HeldBack("Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax.");
+        var whyHeld = step.State.Job is null
+            ? "Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax."
+            : "It waits until fewer of these jobs run. To run more at once, raise their ConcurrencyMax.";
+        return await SendWithinAsync(limit, step, command, call, timeout, stopping) ?? HeldBack(whyHeld);
     }
 
     /// <summary>Waits for a slot and a permit, and then sends the command. Returns null if it has got no slot in time.</summary>
@@ -48,7 +55,8 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     {
         var queued = time.GetTimestamp();
         using var turn = new CallTurn(limits!, limit, command.RateLimit);
-        var wait = await turn.WaitAsync(step.State.UpdatedAt, round.Interrupted);
+        var waiting = turn.WaitAsync(step.State.UpdatedAt, round.Interrupted);
+        var wait = await (step.State.Job is { } job ? ShowWaitAsync(job, waiting) : waiting);
 
         // A repeat is not sent if its key has expired during the wait. The next attempt reports that to the operator.
         var later = step with { Now = step.Now + time.GetElapsedTime(queued) };
@@ -79,6 +87,26 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendClaimAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
         => CallAsync(command, call, timeout, method: null, permit: null, stopping);
+
+    /// <summary>Lets a job's row say that it waits, unless the wait is too short to be worth two writes.</summary>
+    private async Task<TurnOutcome> ShowWaitAsync(JobState job, Task<TurnOutcome> waiting)
+    {
+        var isQueued = job.IsQueued;
+        try
+        {
+            if (!isQueued && !waiting.IsCompleted) isQueued = await Task.WhenAny(waiting, Task.Delay(UnshownWait)) != waiting;
+            if (isQueued) await NoteQueued(true);
+        }
+        finally
+        {
+            // A slot that is granted after a failed write must be released too.
+            await waiting;
+        }
+
+        var outcome = await waiting;
+        if (isQueued && outcome == TurnOutcome.Ready) await NoteQueued(false);
+        return outcome;
+    }
 
     /// <summary>Calls a method when no earlier attempt of it, or of the step that it undoes, runs in this process.</summary>
     private async Task<CommandReply> CallMethodAsync(

@@ -39,6 +39,7 @@ public sealed class JobHost : SharedHost
         actors.AddJob<Scripted, Fragile>(job => job.Retry(attempts: 2, TimeSpan.FromMilliseconds(1)));
         actors.AddJob<Scripted, Limited>(job => job.Hold(x => x.Input.Key).Retry(attempts: 2, TimeSpan.FromMinutes(1)));
         actors.AddJob<Scripted, Hasty>(job => job.Timeout(TimeSpan.FromMilliseconds(20)).Retry(attempts: 2, TimeSpan.FromMilliseconds(1)));
+        actors.AddJob<Scripted, Solo>(job => job.ConcurrencyMax(1));
         actors.Services.AddSingleton(Script).AddScoped<Tenant>().AddScoped<Steps>().AddActorsFilter<TenantFilter>();
         actors.Services.AddSingleton<ILoggerProvider>(Log);
     });
@@ -50,6 +51,8 @@ public sealed class JobHost : SharedHost
     public sealed record Limited(string Key);
 
     public sealed record Hasty;
+
+    public sealed record Solo;
 
     public sealed record Unregistered;
 
@@ -86,7 +89,7 @@ public sealed class JobHost : SharedHost
         }
     }
 
-    internal sealed class Scripted(Scripts script, Tenant tenant) : IJob<Letter>, IJob<Fragile>, IJob<Limited>, IJob<Hasty>
+    internal sealed class Scripted(Scripts script, Tenant tenant) : IJob<Letter>, IJob<Fragile>, IJob<Limited>, IJob<Hasty>, IJob<Solo>
     {
         // As a query filter of a DbContext does, this reads the tenant when the service is created.
         private readonly Tenant _tenant = new() { Id = tenant.Id };
@@ -100,6 +103,8 @@ public sealed class JobHost : SharedHost
         public Task RunAsync(Limited input, JobContext job, CancellationToken cancellationToken) => RunAsync("", job, cancellationToken);
 
         public Task RunAsync(Hasty input, JobContext job, CancellationToken cancellationToken) => RunAsync("", job, cancellationToken);
+
+        public Task RunAsync(Solo input, JobContext job, CancellationToken cancellationToken) => RunAsync("", job, cancellationToken);
 
         private Task RunAsync(string text, JobContext job, CancellationToken cancellationToken)
         {

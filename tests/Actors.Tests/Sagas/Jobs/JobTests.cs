@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Actors.Jobs;
 using Actors.Sagas;
+using Actors.Schedules;
 using Actors.Tests.Support;
 using static Actors.Tests.Sagas.JobHost;
 
@@ -14,7 +15,9 @@ public sealed class JobTests(JobHost host)
 
     public static TheoryData<object, JobOptions?, string> BadJobs => new()
     {
-        { new Unregistered(), null, "Unknown job 'unregistered'. The jobs of this silo are: fragile, hasty, letter, limited." },
+        { new Unregistered(), null, "Unknown job 'unregistered'. The jobs of this silo are: fragile, hasty, letter, limited, solo." },
+        { new Scripted(new Scripts(), new Tenant()), null, "Scripted is the class of a job" },
+        { new[] { new Letter() }, null, "The type Letter[] cannot name a job" },
         { new LikeSaga(), null, "Unknown job 'onboard'" },
         { new Letter(new string('x', 300_000)), null, "store large data elsewhere" },
         { new Letter(), new() { At = DateTimeOffset.UnixEpoch }, "has passed" },
@@ -184,6 +187,48 @@ public sealed class JobTests(JobHost host)
 
         Assert.Equal(JobStatus.Failed, (await StopAsync(failing)).Status);
         Assert.Equal(JobStatus.Succeeded, (await StopAsync(await host.EnqueueAsync(new Limited(key), Succeeds))).Status);
+    }
+
+    [Fact]
+    public async Task A_job_that_waits_for_a_slot_is_scheduled_and_runs_when_it_has_one()
+    {
+        var (first, second) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var running = await host.EnqueueAsync(new Solo(), (_, _, _) => first.Task);
+        await Eventually.HoldsAsync(() => host.Script.CallsOf(running.Id).Length == 1);
+        var waiting = await host.EnqueueAsync(new Solo(), (_, _, _) => second.Task);
+
+        await UntilAsync(waiting, job => job.Status == JobStatus.Scheduled);
+        first.SetResult();
+        await Eventually.HoldsAsync(() => host.Script.CallsOf(waiting.Id).Length == 1);
+
+        Assert.Equal(JobStatus.Running, (await waiting.DescribeAsync(Cancel)).Status);
+        second.SetResult();
+        await StopAsync(waiting);
+    }
+
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(1, 15)]
+    public void The_jobs_of_a_backlog_ask_again_soon_and_at_different_times(double jitter, int seconds)
+    {
+        var plan = new JobBuilder<Solo>().ToBlueprint<Scripted>().Plan;
+        var heldBack = new FailedAttempt(default, new CallOutcome.Failed(FailureKind.HeldBack, SagaErrorCodes.HeldBack, ""));
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), SagaDelays.BeforeRepeat(plan, heldBack, waited: TimeSpan.FromHours(1), jitter));
+    }
+
+    [Fact]
+    public async Task A_schedule_that_another_tenant_replaces_is_reported()
+    {
+        var name = $"digest-{NewId()}";
+        var digest = new Schedule(ScheduleTarget.Enqueue(new Letter())) { Cron = "0 0 29 2 *" };
+        foreach (var tenant in new[] { "acme", "acme", "globex" })
+        {
+            using (ActorsContext.Set("tenant", tenant)) await host.Host.Client.Schedules.PutAsync(name, digest, Cancel);
+        }
+
+        Assert.Single(host.Log.Entries, entry => entry.Text.Contains($"'{name}' had the context", StringComparison.Ordinal));
+        await host.Host.Client.Schedules.DeleteAsync(name, Cancel);
     }
 
     [Fact]
