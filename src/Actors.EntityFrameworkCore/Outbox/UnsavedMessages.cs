@@ -74,18 +74,19 @@ internal sealed class UnsavedMessages(DbContext context)
 
     internal bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
 
-    /// <summary>The job would be delivered first, so code that means to replace a job would cancel the new one.</summary>
+    /// <summary>A cancelled job keeps its id, so code that means to replace a job would get no new one.</summary>
     private void RequireNotCancelled(OutboxMessage job)
     {
         if (!_lastOfTargets.TryGetValue(job.Target, out var earlier) || !IsUnsaved(earlier)) return;
+        if (earlier.Type != MessageType.CancelJob) return;
         throw new InvalidOperationException(
             $"The context cancels the job '{job.Definition}/{job.Key}', so a new job with this id would never run. Give it another id.");
     }
 
     private void Order(OutboxMessage message)
     {
-        // The relay takes starts first, so they need no place in the order.
-        if (message.IsStart) return;
+        // The relay takes the starts of sagas first, so they need no place in the order.
+        if (message.IsStart && !message.IsJob) return;
 
         if (_lastOfTargets.TryGetValue(message.Target, out var previous) && IsUnsaved(previous)) message.Follows = previous.Id;
         _lastOfTargets[message.Target] = message;

@@ -56,7 +56,7 @@ internal static class StepFailures
     /// <summary>Makes the failure for an exception that the definition's code has thrown while it made a command or a list.</summary>
     internal static CallOutcome.Failed OfDefinition(Exception exception, SagaBlueprint blueprint, bool inDoubt) => exception switch
     {
-        SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message),
+        SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message, blueprint.Plan.Noun),
 
         // A condition compares values of different types. Earlier releases took those for unequal, so the saga asks an operator instead of
         // compensating after an upgrade.
@@ -107,8 +107,8 @@ internal static class StepFailures
     /// <summary>Makes the outcome of a request that had not left when the saga was cancelled or paused, or got the step's signal.</summary>
     internal static CallOutcome.Failed Withdrawn() => Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, NotWanted);
 
-    internal static CallOutcome.Failed NeedsBuild(FailureKind kind, string code, string detail)
-        => Create(kind, code, $"{detail} It continues when a build that can execute it is deployed.");
+    internal static CallOutcome.Failed NeedsBuild(FailureKind kind, string code, string detail, string noun = "saga")
+        => Create(kind, code, $"{detail} The {noun} continues when a build that can execute it is deployed.");
 
     internal static CallOutcome.Failed Create(FailureKind kind, string code, string detail)
         => new(kind, code, detail.Length <= DetailLengthMax ? detail : detail[..DetailLengthMax]);
