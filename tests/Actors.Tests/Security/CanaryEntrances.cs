@@ -25,6 +25,7 @@ internal sealed class CanaryEntrances(GuardedSagaNode node)
         await PlantInEntitiesAsync();
         await PlantInCompiledSagaAsync();
         await PlantInJsonSagaAsync();
+        await PlantInJobAsync();
         await PlantInDocumentAsync();
         await PlantInSchedulesAsync();
         await PlantInSubscriptionsAsync();
@@ -83,6 +84,13 @@ internal sealed class CanaryEntrances(GuardedSagaNode node)
         await node.ReachesAsync("json", "stuck", "quote");
         await SendAsync("POST sagas/json/1/actions/retry", "{'input':{'card':'a/HIDDEN-retry','note':'READ-retry'}}");
         await node.ReachesAsync("json", "stuck", "quote");
+    }
+
+    private async Task PlantInJobAsync()
+    {
+        await SendAsync("PUT jobs/combination/1", "{'input':{'label':'READ-job','code':'HIDDEN-job'}}");
+        await RefusedAsync(409, "PUT jobs/combination/1", "{'input':{'label':'READ-job','code':'HIDDEN-other-job'}}");
+        await Eventually.HoldsAsync(async () => (string?)(await node.OkAsync("GET jobs/combination/1"))["status"] == "failed");
     }
 
     private async Task PlantInDocumentAsync()

@@ -20,6 +20,7 @@ internal sealed partial class CanaryExits(GuardedSagaNode node, string[] events)
     {
         ["{type}"] = ["vault", "document", "payment"],
         ["{definition}"] = ["place-order", "json"],
+        ["jobs/{name}"] = ["jobs/combination"],
         ["schedules/{name}"] = ["schedules/command", "schedules/saga"],
         ["subscriptions/{name}"] = ["subscriptions/webhook", "subscriptions/pull", "subscriptions/dead", "subscriptions/command"],
     };

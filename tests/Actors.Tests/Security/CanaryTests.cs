@@ -35,7 +35,8 @@ public sealed class CanaryTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var shop = typeof(Stock).Assembly;
-        await _node.InitializeAsync(actors => actors.UseSqlite(_folder.Combine("actors.db")).AddEntities(shop).AddSagas(shop), silo =>
+        var file = _folder.Combine("actors.db");
+        await _node.InitializeAsync(actors => actors.UseSqlite(file).AddEntities(shop).AddSagas(shop).AddJob<Unlock>(), silo =>
         {
             silo.Configuration["Actors:Outbound:SigningKeys:0"] = SigningKey;
             silo.Configuration["Actors:Storage:SecretKeys:0"] = StorageKey;
@@ -72,7 +73,7 @@ public sealed class CanaryTests : IAsyncLifetime
         Search("telemetry", _telltale.Told);
 
         // The search would find nothing in exits that are empty.
-        AssertHas(shown, "READ-state", "READ-retry", "READ-path", "OPERATE-lease", "\"code\":\"***\"");
+        AssertHas(shown, "READ-state", "READ-retry", "READ-job", "READ-path", "OPERATE-lease", "\"code\":\"***\"");
         AssertHas(_telltale.Told, "log ", "metric ", "span ");
         await AssertUsableAsync();
 
