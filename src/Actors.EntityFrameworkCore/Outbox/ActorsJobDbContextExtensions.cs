@@ -61,6 +61,6 @@ public static class ActorsJobDbContextExtensions
         if (context.Model.FindEntityType(input.GetType())?.FindPrimaryKey() is null || context.Entry(input).IsKeySet) return;
         throw new InvalidOperationException(
             $"This {input.GetType().Name} has no key yet, so its job would not get one. Begin a transaction, save the row, "
-            + "enqueue the job, save again, and commit.");
+            + "enqueue the job, save again, and commit. If the job is to insert the row, pass its values in a record.");
     }
 }

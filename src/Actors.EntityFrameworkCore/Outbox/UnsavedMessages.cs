@@ -38,9 +38,11 @@ internal sealed class UnsavedMessages(DbContext context)
         var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
         if (IsLeftFromFailedWork(message, run)) return false;
         if (message.IsJob) RequireNotCancelled(message);
+        if (message.Type == MessageType.CancelJob) RemoveJob(message.Target);
 
         _all.Add(message);
-        UnsavedWork.Add(message.IsJob ? message.Subject : message.Target, () => _endedSaves > run.Save);
+        var lease = context.ContextId;
+        UnsavedWork.Add(NameOf(message), () => _endedSaves == run.Save && !WasCleared(message, lease));
         _lastOfNames[(message.Address, message.Name)] = (message, run);
         Order(message);
 
@@ -73,6 +75,32 @@ internal sealed class UnsavedMessages(DbContext context)
     }
 
     internal bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
+
+    private static string NameOf(OutboxMessage message)
+    {
+        if (message.Type == MessageType.CancelJob) return $"the cancellation of the job '{message.Definition}/{message.Key}'";
+        return message.IsJob ? message.Subject : message.Target;
+    }
+
+    /// <summary>Whether the application has dropped a message. A context that is disposed, or back in its pool, has lost it.</summary>
+    private bool WasCleared(OutboxMessage message, DbContextId lease)
+    {
+        try
+        {
+            return context.ContextId == lease && !IsUnsaved(message);
+        }
+        catch (ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A job that is due would run before its cancellation arrives.</summary>
+    private void RemoveJob(string target)
+    {
+        var jobs = _all.FindAll(message => message.IsJob && message.Target == target);
+        foreach (var job in jobs) context.Entry(job).State = EntityState.Detached;
+    }
 
     /// <summary>A cancelled job keeps its id, so code that means to replace a job would get no new one.</summary>
     private void RequireNotCancelled(OutboxMessage job)

@@ -128,15 +128,30 @@ internal sealed class Unregistered : SagaDefinition<Approval>
 internal sealed record Memo(string Text);
 
 /// <summary>Writes a line with the text and the tenant.</summary>
-internal sealed class WriteMemo(Books books) : IJob<Memo>
+internal sealed class WriteMemo(Books books, IDbContextFactory<Books> contexts) : IJob<Memo>
 {
     public Task RunAsync(Memo input, JobContext job, CancellationToken cancellationToken)
     {
         if (input.Text == "forgets") return Task.FromResult(books.Enqueue(new Memo("forgotten")));
+        if (input.Text == "forgets in its own context") return ForgetAsync();
+        if (input.Text == "drops") return DropAsync();
         if (input.Text == "chains") return books.ExecuteOnceAsync(job, ChainAsync, cancellationToken);
         return books.ExecuteOnceAsync(job, () => books.WriteAsync(input.Text + job.Context.GetValueOrDefault("tenant")), cancellationToken);
 
         Task ChainAsync() => Task.FromResult(books.Enqueue(new Memo("chained")));
+
+        async Task ForgetAsync()
+        {
+            await using var own = await contexts.CreateDbContextAsync(cancellationToken);
+            own.Enqueue(new Memo("forgotten"));
+        }
+
+        Task DropAsync()
+        {
+            books.Enqueue(new Memo("dropped"));
+            books.ChangeTracker.Clear();
+            return Task.CompletedTask;
+        }
     }
 }
 

@@ -76,15 +76,26 @@ public sealed class JobMessageTests(SqliteBooks app)
         var due = app.Host.Services.GetRequiredService<TimeProvider>().GetUtcNow().AddDays(2);
         var id = "";
 
-        await app.SaveAsync(books =>
-        {
-            id = books.Enqueue(new Memo("reminder"), new JobOptions { At = due, Tags = ["web"] });
-            books.CancelJob<Memo>(id);
-        });
+        await app.SaveAsync(books => id = books.Enqueue(new Memo("reminder"), new JobOptions { At = due, Tags = ["web"] }));
+        await app.SaveAsync(books => books.CancelJob<Memo>(id));
 
         Assert.Empty(await app.DropFailedAsync(id));
         var job = await app.Host.Client.Jobs.Get<Memo>(id).DescribeAsync(Cancel);
         Assert.Equal((JobStatus.Cancelled, due, "web"), (job.Status, job.DueAt, job.Tags.Single()));
+    }
+
+    [Fact]
+    public async Task A_job_that_is_cancelled_before_its_save_never_runs()
+    {
+        await app.SaveAsync(books =>
+        {
+            books.Enqueue(new Memo("withdrawn"), new JobOptions { Id = "withdrawn" });
+            books.Enqueue(new Memo("kept"));
+            books.CancelJob<Memo>("withdrawn");
+        });
+
+        Assert.Empty(await app.DropFailedAsync("withdrawn"));
+        Assert.Equal((0, 1), (await app.CountLinesAsync("withdrawn"), await app.CountLinesAsync("kept")));
     }
 
     [Theory]
@@ -119,6 +130,8 @@ public sealed class JobMessageTests(SqliteBooks app)
 
     [Theory]
     [InlineData("forgets", JobStatus.Failed)]
+    [InlineData("forgets in its own context", JobStatus.Failed)]
+    [InlineData("drops", JobStatus.Succeeded)]
     [InlineData("chains", JobStatus.Succeeded)]
     public async Task A_job_succeeds_only_if_it_has_saved_what_it_has_enqueued(string text, JobStatus status)
     {

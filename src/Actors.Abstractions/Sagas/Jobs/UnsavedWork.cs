@@ -7,22 +7,22 @@ internal sealed class UnsavedWork
 {
     private static readonly AsyncLocal<UnsavedWork?> Current = new();
 
-    private readonly ConcurrentQueue<(string Subject, Func<bool> HasSaved)> _messages = [];
+    private readonly ConcurrentQueue<(string Subject, Func<bool> IsForgotten)> _messages = [];
 
     /// <summary>Applies to the rest of the calling async method.</summary>
     internal static UnsavedWork Begin() => Current.Value = new UnsavedWork();
 
     /// <summary>Does nothing outside of a job.</summary>
     /// <param name="subject">Names the message.</param>
-    /// <param name="hasSaved">Whether its context has tried a save since. The job knows of a save that has failed.</param>
-    internal static void Add(string subject, Func<bool> hasSaved) => Current.Value?._messages.Enqueue((subject, hasSaved));
+    /// <param name="isForgotten">Whether the job has neither tried to save it nor dropped it. It knows of a save that has failed.</param>
+    internal static void Add(string subject, Func<bool> isForgotten) => Current.Value?._messages.Enqueue((subject, isForgotten));
 
     /// <exception cref="JobFailedException">A message was never saved. Another attempt would only repeat the job's effects.</exception>
     internal void RequireSaved()
     {
-        if (_messages.FirstOrDefault(message => !message.HasSaved()).Subject is not { } subject) return;
+        if (_messages.FirstOrDefault(message => message.IsForgotten()).Subject is not { } subject) return;
         throw new JobFailedException(
             $"The job has returned without saving its outbox message for {subject}. Its other work may be done. "
-            + "Add the message inside ExecuteOnceAsync, which saves it.");
+            + "Add the message inside ExecuteOnceAsync, which saves it, or drop it with ChangeTracker.Clear().");
     }
 }
