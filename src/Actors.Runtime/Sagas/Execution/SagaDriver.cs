@@ -176,13 +176,16 @@ internal sealed class SagaDriver(
     {
         var why = registry.ExplainMissing(saga);
         var reply = await committer.CommitAsync(context => SagaMachine.AwaitBuild(context, why));
-        if (reply.Action is SagaAction.AwaitBuild) Leave(why);
+        if (reply.Action is SagaAction.AwaitBuild) await LeaveAsync(why);
     }
 
     /// <summary>Ends the activation. The next one can be on a silo whose build can execute the saga.</summary>
-    private void Leave(CallOutcome.Failed why)
+    private async Task LeaveAsync(CallOutcome.Failed why)
     {
         log.Waiting(committer.Saga, why);
+
+        // Every activation of this build ends here, so none would be left to release a lock.
+        if (duties is not null) await duties.RunAsync();
         host.Deactivate();
     }
 
@@ -253,7 +256,7 @@ internal sealed class SagaDriver(
             _ = duties?.RunAsync();
         }
 
-        if (reply.Action is SagaAction.AwaitBuild wait) Leave(wait.Why);
+        if (reply.Action is SagaAction.AwaitBuild wait) await LeaveAsync(wait.Why);
         if (reply.Image.State is { } stopped) OnStopped(stopped);
     }
 

@@ -163,7 +163,7 @@ internal static class SagaMachine
         var phase = context.Saga.Phase();
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
 
-        var saga = context.Interrupt(context.Saga!);
+        var saga = JobStates.MakeWay(context.Interrupt(context.Saga!));
         var waiting = saga with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, why.Code, why.Detail) };
         var eventType = phase == SagaPhase.AwaitingBuild ? null : "saga-waiting";
         var due = DueChange.In(context.Options.WaitPeriod);

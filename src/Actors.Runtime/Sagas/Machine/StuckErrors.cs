@@ -12,7 +12,8 @@ internal static class StuckErrors
     public static SagaError Poison(SagaState saga) => new(
         saga.Step,
         SagaErrorCodes.Poison,
-        $"{saga.TakeOvers} processes ended while they executed this step. Find out why they ended, then retry the saga.");
+        $"{saga.TakeOvers} processes ended while they executed this {(saga.Job is null ? "step" : "job")}. "
+        + $"Find out why they ended, then retry the {saga.Noun}.");
 
     public static SagaError LockBroken(SagaState saga, string name) => new(
         saga.Step,

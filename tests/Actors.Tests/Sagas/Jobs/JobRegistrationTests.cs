@@ -66,6 +66,36 @@ public sealed class JobRegistrationTests
         Assert.All(await Task.WhenAll(jobs.Select(StopAsync)), job => Assert.Equal(JobStatus.Succeeded, job.Status));
     }
 
+    [Fact]
+    public async Task A_job_that_waits_for_its_class_lets_others_of_its_limit_pass()
+    {
+        var (script, hasClass) = (new Scripts(), true);
+        await using var host = await ActorsTestHost.StartAsync(actors =>
+        {
+            if (hasClass) actors.AddJob<Scripted, Letter>(job => job.Hold(_ => "mail"));
+            actors.AddJob<Scripted, Fragile>(job => job.Hold(_ => "mail"));
+            actors.Services.AddSingleton(script).AddScoped<Tenant>();
+        });
+        script.Work["old"] = (_, _, token) => Task.Delay(Timeout.Infinite, token);
+        script.Work["new"] = (_, _, _) => Task.CompletedTask;
+        await host.Client.Jobs.EnqueueAsync(new Letter(), new() { Id = "old" }, Cancel);
+        await Eventually.HoldsAsync(() => !script.Calls.IsEmpty);
+
+        hasClass = false;
+        await host.RestartAsync(crash: true);
+        await host.AdvanceAsync(TimeSpan.FromMinutes(10));
+        var job = await host.Client.Jobs.EnqueueAsync(new Fragile(), new() { Id = "new" }, Cancel);
+
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(job)).Status);
+
+        hasClass = true;
+        script.Work["old"] = script.Work["new"];
+        await host.RestartAsync();
+        await host.AdvanceAsync(TimeSpan.FromMinutes(10));
+
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(host.Client.Jobs.Get<Letter>("old"))).Status);
+    }
+
     private sealed class Rival : IJob<Letter>, IJob<LikeSaga>
     {
         public Task RunAsync(Letter input, JobContext job, CancellationToken cancellationToken) => Task.CompletedTask;
