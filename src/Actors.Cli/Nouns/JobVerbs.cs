@@ -30,7 +30,10 @@ internal static class JobVerbs
                 Words = ["scheduled", "running", "retrying", "succeeded", "failed", "cancelled"],
             },
             new(Query, "order", "Sorts by name and id, or the newest first. [default: id]") { Words = ["id", "newest"] },
-        ]) { Items = "items" },
+        ])
+        {
+            Items = "items",
+        },
         new("count", "Counts jobs by status.", "GET /jobs/count", Filters),
         new("get", "Shows a job with its input, context, progress and error.", "GET /jobs/{NAME}/{ID}") { View = Show },
         new(
@@ -50,7 +53,10 @@ internal static class JobVerbs
             "POST /jobs/{NAME}/{ID}/actions/retry",
             new(Json, "input", "Another input as JSON, or its file."),
             Why,
-            Version) { View = Show },
+            Version)
+        {
+            View = Show,
+        },
         new("cancel", "Cancels a job. If it runs, its token is signalled.", "POST /jobs/{NAME}/{ID}/actions/cancel", Why, Version)
         {
             View = Show,
