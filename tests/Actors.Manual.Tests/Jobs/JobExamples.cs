@@ -56,6 +56,26 @@ public sealed class JobExamples
         Assert.Equal(["bob@example.com"], sent);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task All_jobs_of_an_assembly_are_registered_and_one_keeps_its_settings(bool isConfiguredFirst)
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors =>
+        {
+            if (isConfiguredFirst) actors.AddJob<Bounce, Postcard>(job => job.Retry(attempts: 1));
+            actors.AddJobs(typeof(SendMail).Assembly);
+            if (!isConfiguredFirst) actors.AddJob<Bounce, Postcard>(job => job.Retry(attempts: 1));
+        });
+
+        var export = await host.Client.Jobs.EnqueueAsync(new Export());
+        var postcard = await host.Client.Jobs.EnqueueAsync(new Postcard());
+
+        Assert.Equal(JobStatus.Succeeded, (await export.WaitAsync().WaitAsync(Eventually.DefaultTimeout)).Status);
+        var failed = await postcard.WaitAsync().WaitAsync(Eventually.DefaultTimeout);
+        Assert.Equal((JobStatus.Failed, 1), (failed.Status, failed.Attempts));
+    }
+
     [Fact]
     public async Task An_observer_sees_the_progress()
     {
@@ -94,6 +114,8 @@ public sealed class JobExamples
 
     public sealed record Export;
 
+    public sealed record Postcard;
+
     public sealed record Night(string[] Tenants);
 
     public sealed record Report;
@@ -110,6 +132,11 @@ public sealed class JobExamples
             sent.Enqueue(input.To);
             return Task.CompletedTask;
         }
+    }
+
+    public sealed class Bounce : IJob<Postcard>
+    {
+        public Task RunAsync(Postcard input, JobContext job, CancellationToken cancellationToken) => throw new IOException("Bounced.");
     }
 
     public sealed class Exporter : IJob<Export>

@@ -51,6 +51,7 @@ public sealed class ApiCoverageTests
         ["NeverExpiring"] = "timers",
         ["ReadManyAsync"] = "reads",
         ["SagaHandle.ObserveAsync"] = "observing",
+        ["SagaStepBuilder.RateLimit"] = "rate-limits",
         ["Schedule"] = "timers",
         ["SignalOrStartAsync"] = "dunning",
         ["TestPaymentProvider.Defer"] = "sagas",
