@@ -41,8 +41,7 @@ internal sealed class UnsavedMessages(DbContext context)
         if (message.Type == MessageType.CancelJob) RemoveJob(message.Target);
 
         _all.Add(message);
-        var lease = context.ContextId;
-        UnsavedWork.Add(NameOf(message), () => _endedSaves == run.Save && !WasCleared(message, lease));
+        UnsavedWork.Add(NameOf(message), () => _endedSaves > run.Save);
         _lastOfNames[(message.Address, message.Name)] = (message, run);
         Order(message);
 
@@ -80,19 +79,6 @@ internal sealed class UnsavedMessages(DbContext context)
     {
         if (message.Type == MessageType.CancelJob) return $"the cancellation of the job '{message.Definition}/{message.Key}'";
         return message.IsJob ? message.Subject : message.Target;
-    }
-
-    /// <summary>Whether the application has dropped a message. A context that is disposed, or back in its pool, has lost it.</summary>
-    private bool WasCleared(OutboxMessage message, DbContextId lease)
-    {
-        try
-        {
-            return context.ContextId == lease && !IsUnsaved(message);
-        }
-        catch (ObjectDisposedException)
-        {
-            return false;
-        }
     }
 
     /// <summary>A job that is due would run before its cancellation arrives.</summary>

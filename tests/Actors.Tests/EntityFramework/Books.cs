@@ -134,7 +134,8 @@ internal sealed class WriteMemo(Books books, IDbContextFactory<Books> contexts) 
     {
         if (input.Text == "forgets") return Task.FromResult(books.Enqueue(new Memo("forgotten")));
         if (input.Text == "forgets in its own context") return ForgetAsync();
-        if (input.Text == "drops") return DropAsync();
+        if (input.Text == "clears") return ClearAsync(saves: false);
+        if (input.Text == "clears and saves") return ClearAsync(saves: true);
         if (input.Text == "chains") return books.ExecuteOnceAsync(job, ChainAsync, cancellationToken);
         return books.ExecuteOnceAsync(job, () => books.WriteAsync(input.Text + job.Context.GetValueOrDefault("tenant")), cancellationToken);
 
@@ -146,11 +147,15 @@ internal sealed class WriteMemo(Books books, IDbContextFactory<Books> contexts) 
             own.Enqueue(new Memo("forgotten"));
         }
 
-        Task DropAsync()
+        async Task ClearAsync(bool saves)
         {
-            books.Enqueue(new Memo("dropped"));
-            books.ChangeTracker.Clear();
-            return Task.CompletedTask;
+            await using var own = await contexts.CreateDbContextAsync(cancellationToken);
+            foreach (var context in new[] { books, own })
+            {
+                context.Enqueue(new Memo("dropped"));
+                context.ChangeTracker.Clear();
+                if (saves || context == own) await context.SaveChangesAsync(cancellationToken);
+            }
         }
     }
 }

@@ -131,7 +131,8 @@ public sealed class JobMessageTests(SqliteBooks app)
     [Theory]
     [InlineData("forgets", JobStatus.Failed)]
     [InlineData("forgets in its own context", JobStatus.Failed)]
-    [InlineData("drops", JobStatus.Succeeded)]
+    [InlineData("clears", JobStatus.Failed)]
+    [InlineData("clears and saves", JobStatus.Succeeded)]
     [InlineData("chains", JobStatus.Succeeded)]
     public async Task A_job_succeeds_only_if_it_has_saved_what_it_has_enqueued(string text, JobStatus status)
     {
