@@ -75,7 +75,9 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
         await RunStubbornJobAsync("holds-the-purge", tag: "crash");
         using var giveUp = new CancellationTokenSource();
         var purge = Actors.StopAndPurgeAsync("crash", cancellationToken: giveUp.Token);
-        await Eventually.HoldsAsync(async () => await Actors.Schedules.DescribeAsync("crash", Cancel) is null);
+
+        // Without a stored cancellation, the job would run again after the crash, and its method never ends.
+        await Eventually.HoldsAsync(async () => (await Actors.Jobs.Get<Export>("holds-the-purge").DescribeAsync(Cancel)).Error is not null);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => purge);
         Assert.Equal("job saga entity", await DescribeAllAsync("crash"));
