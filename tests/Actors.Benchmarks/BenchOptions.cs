@@ -17,6 +17,8 @@ internal sealed record BenchOptions
                           its lines: saga-steps, saga-waits; or pages; or queries; or memory; or backup; or
                           scale or reads, which need redis-server too
           --records <n>   the size of the large store of pages (default 3000000), or queries, backup or memory (1000000), 60000 to 30000000
+          --only jobs     one application with Actors, Wolverine and Hangfire; or one of its lines: job-start, job-idle, job-rate;
+                          takes --no-peers, and --against with another build of WithActors
           --only saga-locks  --waiters <n> sagas wait for one lock, 1 to 100000 (default 10000)
           --only overload what a silo finishes while it is offered four times its peak; takes --against and --work too
           --only saga-silos  what a command and a saga cost on one silo and on three; takes --against; needs redis-server
@@ -55,6 +57,12 @@ internal sealed record BenchOptions
     internal bool Events => Only is "events";
 
     internal bool Cold => Only is "cold";
+
+    internal bool JobStart => Only is "jobs" or "job-start";
+
+    internal bool JobIdle => Only is "jobs" or "job-idle";
+
+    internal bool JobRate => Only is "jobs" or "job-rate";
 
     internal bool Timers => Only is "timers";
 
@@ -141,6 +149,8 @@ internal sealed record BenchOptions
             when int.TryParse(text, CultureInfo.InvariantCulture, out var waiters) && waiters is >= 1 and <= 100_000
             => Parse(rest) is { } options ? options with { Waiters = waiters } : null,
         ["--only", "growth" or "busy-key" or "saga-locks" or "saga-silos", .. var rest]
+            => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--only", "jobs" or "job-start" or "job-idle" or "job-rate", .. var rest]
             => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "overload" or "cold", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,

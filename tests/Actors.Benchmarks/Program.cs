@@ -6,6 +6,7 @@ using Actors.Benchmarks.Databases;
 using Actors.Benchmarks.Events;
 using Actors.Benchmarks.Growth;
 using Actors.Benchmarks.Hot;
+using Actors.Benchmarks.Jobs;
 using Actors.Benchmarks.Load;
 using Actors.Benchmarks.Locking;
 using Actors.Benchmarks.Memory;
@@ -40,6 +41,7 @@ else if (options.Cluster) await ClusterBench.RunAsync(options.Length, interrupte
 else if (options.Scale) await ScaleBench.RunAsync(options.Length, interrupted.Token);
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Cold) await ColdLines.RunAsync(options, interrupted.Token);
+else if (options.JobStart || options.JobIdle || options.JobRate) await JobBench.RunAsync(options, interrupted.Token);
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.RateLimits) return await RateLimitBench.RunAsync(options, interrupted.Token) ? 0 : 1;

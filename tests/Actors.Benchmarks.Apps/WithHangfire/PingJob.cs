@@ -1,0 +1,6 @@
+namespace Actors.Benchmarks.Apps;
+
+public static class PingJob
+{
+    public static void Run(Guid id) => JobLoad.Arrive(id);
+}

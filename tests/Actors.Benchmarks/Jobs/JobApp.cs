@@ -1,0 +1,94 @@
+using System.Globalization;
+using System.Net.Http.Json;
+using System.Text.RegularExpressions;
+using Actors.Benchmarks.Locking;
+using Actors.Testing;
+using Actors.Tests.Support;
+
+namespace Actors.Benchmarks.Jobs;
+
+/// <summary>One of the applications in Actors.Benchmarks.Apps, as a process.</summary>
+/// <param name="name">Its name in the tables.</param>
+/// <param name="program">The path of its assembly.</param>
+internal sealed partial class JobApp(string name, string program) : ServerProcess("app")
+{
+    private readonly HttpClient _http = new();
+    private readonly Dictionary<string, string> _variables = [];
+    private PostgresServer? _postgres;
+    private int _starts;
+
+    internal string Name => name;
+
+    protected override IReadOnlyDictionary<string, string> Variables => _variables;
+
+    internal static JobApp With(string library)
+    {
+        var output = new DirectoryInfo(AppContext.BaseDirectory);
+        var project = $"With{library}";
+        return new JobApp(library, Path.Combine(output.Parent!.Parent!.FullName, project, output.Name, $"{project}.dll"));
+    }
+
+    /// <summary>Another build of the application with Actors.</summary>
+    internal static JobApp In(string folder)
+        => new(new DirectoryInfo(folder).Name, Path.GetFullPath(Path.Combine(folder, "WithActors.dll")));
+
+    /// <summary>Starts it once, so that later starts find its tables.</summary>
+    internal async Task PrepareAsync(PostgresServer postgres, CancellationToken cancellationToken)
+    {
+        _postgres = postgres;
+        _variables["ASPNETCORE_URLS"] = $"http://127.0.0.1:{Port}";
+        _variables["Actors__Silo__Port"] = $"{LoopbackPorts.Next()}";
+        _variables["Actors__Silo__GatewayPort"] = $"{LoopbackPorts.Next()}";
+        _variables["ConnectionStrings__postgres"] = postgres.ConnectionString;
+        await TimeStartAsync(cancellationToken);
+        await StopAsync(cancellationToken);
+    }
+
+    /// <summary>Starts it, and leaves it running.</summary>
+    internal async Task<AppStart> TimeStartAsync(CancellationToken cancellationToken)
+    {
+        _starts++;
+        var launched = DateTimeOffset.UtcNow;
+        await StartAsync(cancellationToken);
+        var line = StartedLine().Matches(Output)[^1];
+        return new AppStart(SecondsTo("ready"), SecondsTo("job"));
+
+        double SecondsTo(string group)
+            => TimeSpan.FromTicks(long.Parse(line.Groups[group].Value, CultureInfo.InvariantCulture) - launched.UtcTicks).TotalSeconds;
+    }
+
+    /// <summary>Returns the processor time of the application and of PostgreSQL during some work.</summary>
+    internal async Task<AppCost> MeterAsync(Func<Task> work)
+    {
+        var meter = ProcessorMeter.Start([("app", this), ("database", _postgres!)]);
+        await work();
+        var seconds = meter.Read().ToDictionary();
+        return new AppCost(seconds["app"], seconds["database"]);
+    }
+
+    internal async Task<JobRound> LoadAsync(int callers, TimeSpan length, CancellationToken cancellationToken)
+    {
+        var address = new Uri($"http://127.0.0.1:{Port}/load/{callers}/{(int)length.TotalMilliseconds}");
+        using var response = await _http.PostAsync(address, content: null, cancellationToken);
+        if (!response.IsSuccessStatusCode) throw new InvalidOperationException($"{name} has failed:\n{Output}");
+        return (await response.Content.ReadFromJsonAsync<JobRound>(cancellationToken))!;
+    }
+
+    protected override IReadOnlyList<string> Command() => ["dotnet", program];
+
+    // Requests would take processor time from the start that is measured.
+    protected override Task<bool> AnswersAsync(CancellationToken cancellationToken)
+        => Task.FromResult(StartedLine().Count(Output) == _starts);
+
+    [GeneratedRegex(@"started (?<ready>\d+) (?<job>\d+)")]
+    private static partial Regex StartedLine();
+}
+
+/// <summary>Seconds from the start of the process.</summary>
+internal sealed record AppStart(double Ready, double FirstJob);
+
+/// <summary>Seconds of processor time.</summary>
+internal sealed record AppCost(double App, double Database);
+
+/// <summary>What an application reports about a span of load.</summary>
+internal sealed record JobRound(double Rate, TimeSpan P50, int Jobs, long Compilations);
