@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 
 namespace Actors;
@@ -5,6 +6,8 @@ namespace Actors;
 /// <summary>Converts .NET names to the kebab case of JSON, URLs and the database: <c>RestockItem</c> becomes <c>restock-item</c>.</summary>
 public static class WireNames
 {
+    private static readonly ConcurrentDictionary<Enum, string> OfValues = new();
+
     /// <summary>The naming policy for serializers.</summary>
     public static JsonNamingPolicy Policy => JsonNamingPolicy.KebabCaseLower;
 
@@ -19,6 +22,10 @@ public static class WireNames
     public static string Of(Enum value)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return Policy.ConvertName(value.ToString());
+        if (OfValues.TryGetValue(value, out var name)) return name;
+
+        name = Policy.ConvertName(value.ToString());
+        if (Enum.IsDefined(value.GetType(), value)) OfValues[value] = name;
+        return name;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Actors.Sagas;
 
@@ -16,12 +17,20 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
 
     private static readonly TimeSpan Year = TimeSpan.FromDays(366);
 
+    private static readonly ConcurrentDictionary<Type, string> NamesOfInputs = new();
+
     /// <summary>Returns the request, and why it cannot be enqueued or null. The job has the name of the input's own type.</summary>
     internal static (JobRequest Request, Refusal? Refusal) Read(object input, JobOptions? options, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(input);
-        if (ValidateInputType(input.GetType()) is { } wrong) return (new JobRequest("", "", "", DueAt: null, []), wrong);
-        return Read(JobAttribute.NameOf(input.GetType()), ActorsJson.WriteRequest(input), options, now);
+        var type = input.GetType();
+        if (!NamesOfInputs.TryGetValue(type, out var name))
+        {
+            if (ValidateInputType(type) is { } wrong) return (new JobRequest("", "", "", DueAt: null, []), wrong);
+            name = NamesOfInputs[type] = JobAttribute.NameOf(type);
+        }
+
+        return Read(name, ActorsJson.WriteRequest(input), options, now);
     }
 
     /// <summary>Returns the request, and why it cannot be enqueued or null.</summary>

@@ -6,7 +6,7 @@ namespace Actors.Sagas;
 /// <summary>The status and the tags by which the row of a saga is found.</summary>
 internal static class SagaFacets
 {
-    /// <summary>The tag of the sagas that are jobs.</summary>
+    /// <summary>The tag of all jobs. A search by the tags of their statuses would miss a job whose status changes meanwhile.</summary>
     public const string JobTag = "job";
 
     private static readonly string[] FinalStatuses =
