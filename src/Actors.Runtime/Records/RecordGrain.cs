@@ -58,6 +58,8 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     /// <inheritdoc cref="SiloEnding.Begun"/>
     private protected CancellationToken SiloEnding { get; private set; }
 
+    private bool RetiresEarly => ServiceProvider.GetRequiredService<SheddingSettings>().RetiresEarly;
+
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         var (kind, key) = GrainIds.RecordOf(this.GetGrainId());
@@ -153,7 +155,17 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private protected void RetireIfSpent()
     {
         if (_retirement is not null || IsDeactivating || !IsSpent) return;
-        if (ServiceProvider.GetRequiredService<SheddingSettings>().RetiresEarly) RetireAfter(Linger);
+        if (RetiresEarly) RetireAfter(Linger);
+    }
+
+    /// <summary>
+    /// Ends an activation whose own work has made it spent. Under load, activations that linger survive two collections of the heap. A call
+    /// that meets this end is forwarded only once, because the next activation lingers.
+    /// </summary>
+    private protected void RetireNow()
+    {
+        if (_observers == 0 && !IsDeactivating && RetiresEarly) Leave();
+        else RetireIfSpent();
     }
 
     // Not at once: Orleans forwards the calls that meet an ending activation, and rejects them after the second time.

@@ -16,7 +16,7 @@ internal sealed class SiloCostLine(IReadOnlyList<HttpCluster> clusters, Postgres
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarmUpMax = TimeSpan.FromSeconds(5);
 
-    // A saga is deactivated this long after its end. So only then does a turn include that work, and none of the turn before it.
+    // Release 0.5.0 deactivates a saga this long after its end. Only then does a turn include that work, and none of the turn before it.
     private static readonly TimeSpan SagaLeadIn = TimeSpan.FromSeconds(2);
 
     internal static async Task RunAsync(BenchOptions options, CancellationToken cancellationToken)

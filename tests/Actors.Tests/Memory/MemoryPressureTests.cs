@@ -72,11 +72,13 @@ public sealed class MemoryPressureTests : IAsyncLifetime
     public async Task Absent_records_and_ended_sagas_go_early_without_pressure()
     {
         _calls.Answer.SetResult();
+        await StartSagaAsync("ended");
+        await Eventually.ReadAsync(ActiveAsync, active => !active.Contains("ended"));
+        await OkAsync(HttpMethod.Get, "/v1/sagas/slow/ended");
         await OkAsync(HttpMethod.Put, "/v1/entities/document/kept", new { value = 1 });
         await OkAsync(HttpMethod.Put, "/v1/entities/document/deleted", new { value = 1 });
         await OkAsync(HttpMethod.Delete, "/v1/entities/document/deleted");
         await OkAsync(HttpMethod.Post, "/v1/entities/counter/never-written/commands/get", new { });
-        await StartSagaAsync("ended");
         await _host.Http.GetAsync("/v1/sagas/slow/never-started", Cancel);
 
         string[] spent = ["deleted", "never-written", "ended", "never-started"];
@@ -85,6 +87,32 @@ public sealed class MemoryPressureTests : IAsyncLifetime
 
         Assert.Contains("kept", await ActiveAsync());
         Assert.Equal("completed", (await OkAsync(HttpMethod.Get, "/v1/sagas/slow/ended")).GetProperty("status").GetString());
+    }
+
+    [Fact]
+    public async Task Calls_that_meet_the_end_of_their_saga_get_its_result_without_a_retry()
+    {
+        string[] ids = [.. Enumerable.Range(0, 20).Select(number => $"ending-{number}")];
+        foreach (var id in ids) await StartSagaAsync(id);
+        var callers = ids.SelectMany(id => Enumerable.Repeat(id, 4)).Select(id => Task.Run(() => DescribeUntilEndedAsync(id))).ToList();
+
+        _calls.Answer.SetResult();
+
+        await Task.WhenAll(callers).WaitAsync(Eventually.DefaultTimeout, Cancel);
+        var counter = await OkAsync(HttpMethod.Get, "/v1/entities/counter/c");
+        Assert.Equal(ids.Length, counter.GetProperty("state").GetProperty("value").GetInt32());
+
+        // Through the grain, because the client would hide a rejection.
+        async Task DescribeUntilEndedAsync(string id)
+        {
+            var grain = _host.Grains.GetRecordGrain<ISagaGrain>(SagaKeys.Kind("slow"), id);
+            for (var ends = 0; ends < 5;)
+            {
+                var saga = Assert.IsType<SagaReply.Done>(await grain.DescribeAsync(Cancel)).Saga;
+                if (saga.Status == SagaStatus.Completed) ends++;
+                else Assert.Equal(0, ends);
+            }
+        }
     }
 
     [Fact]

@@ -314,7 +314,11 @@ internal sealed class SagaGrain(
     private async Task RetireWhenEndedAsync()
     {
         await Driver.Ended;
-        RetireIfSpent();
+
+        // A terminated saga can still have a call, whose end it logs. Duties that are cut off would wait for a sweeper.
+        var isBusy = IsDriving || _calls > 0 || SagaDuties.Any(Committer.Saga);
+        if (isBusy) RetireIfSpent();
+        else RetireNow();
     }
 
     /// <summary>Reads the saga for a caller. One that has ended never changes, so the store need not confirm its state.</summary>
