@@ -19,7 +19,7 @@ internal abstract partial class PeriodicService(string work, TimeProvider time, 
     protected async Task RepeatAsync(
         Func<CancellationToken, Task> round, TimeSpan period, CancellationToken stopping, bool waitsFirst = false)
     {
-        using var timer = new PeriodicTimer(period, time);
+        using var timer = new PeriodicTimer(period, TimerGrid.InPlaceOf(time));
         using var end = stopping.Register(timer.Dispose);
         if (waitsFirst) await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false);
         while (!stopping.IsCancellationRequested)

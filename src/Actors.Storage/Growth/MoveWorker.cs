@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Storage;
@@ -59,7 +60,7 @@ internal sealed partial class MoveWorker(SlotRouter router, StoreViews views, Sl
             }
 
             await TidyAsync(stopping).ConfigureAwait(false);
-            await changed.WaitAsync(IdlePause, TimeProvider.System, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await changed.WaitAsync(IdlePause, TimerGrid.Instance, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -113,6 +114,11 @@ internal sealed partial class MoveWorker(SlotRouter router, StoreViews views, Sl
     {
         while (!stopping.IsCancellationRequested)
         {
+            // Before the map is read, so that no change is missed.
+            var changed = router.Changed;
+            var hasMove = router.Map.Layouts.Values.Any(layout => layout.Move is not null);
+            if (!hasMove) await changed.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
             await Task.Delay(RescuePeriod, TimeProvider.System, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             foreach (var (source, layout) in router.Map.Layouts)
             {

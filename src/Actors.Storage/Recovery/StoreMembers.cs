@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Storage;
@@ -119,7 +120,7 @@ internal sealed partial class StoreMembers : IAsyncDisposable
         string? logged = null;
         while (!_closing.IsCancellationRequested)
         {
-            await Task.Delay(pause, TimeProvider.System, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(pause, TimerGrid.Instance, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             try
             {
                 await work().ConfigureAwait(false);

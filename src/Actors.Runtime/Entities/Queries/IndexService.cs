@@ -48,7 +48,7 @@ internal sealed partial class IndexService(
                 _firstRounds[number].TrySetResult();
 
                 // A build leaves at least half of the time to callers.
-                await Task.Delay(Pauses.GetElapsedTime(started), Pauses, stopping);
+                if (hasMore) await Task.Delay(Pauses.GetElapsedTime(started), Pauses, stopping);
             }
         }
     }
