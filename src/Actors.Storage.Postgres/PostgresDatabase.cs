@@ -15,6 +15,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     private readonly PostgresSources _sources;
     private readonly PostgresMember _member;
     private readonly GuardedSource _lists;
+    private readonly DueScans _scans;
     private readonly CommitThreads _commits;
     private readonly PostgresStart _start;
     private readonly PostgresStorageOptions _options;
@@ -45,6 +46,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         _options = options;
         _member = new PostgresMember(_sources, _start, options, _time, _logger);
         _lists = new GuardedSource(_sources.Lists, _member.Guard);
+        _scans = new DueScans(_member.Reads, _logger);
         _commits = new CommitThreads(new PostgresCommitter(_sources.Commits, _member, options), options.Lanes);
         _metadata = new MetadataColumn(options, _logger);
         _feed = new PostgresFeed(_member.Reads, _member.Guard, _metadata, options.HalfSentAge);
@@ -108,11 +110,11 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         => PostgresReader.ReadReceiptAsync(_member.Reads, key, requestId, cancellationToken);
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
-        => PostgresReader.ScanDueAsync(_member.Reads, slots, TimeSpan.Zero, limit, cancellationToken);
+        => _scans.ScanAloneAsync(new DueScan(slots, TimeSpan.Zero, limit), cancellationToken);
 
     Task<IReadOnlyList<DueRecord>> IStoreDriver.ScanAheadAsync(
         SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
-        => PostgresReader.ScanDueAsync(_member.Reads, slots, ahead, limit, cancellationToken);
+        => _scans.ScanTogetherAsync(new DueScan(slots, ahead, limit), cancellationToken);
 
     public Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
         => PostgresListing.ListAsync(_lists, query, _indexes.IsComplete, cancellationToken);

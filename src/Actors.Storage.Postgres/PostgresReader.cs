@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Actors.Storage.Postgres;
 
-/// <summary>Reads single records and due times.</summary>
+/// <summary>Reads single records.</summary>
 internal static class PostgresReader
 {
     private const string OneRecord =
@@ -102,34 +102,6 @@ internal static class PostgresReader
             var receipt = reader.IsDBNull(0) ? null : new StoredReceipt(requestId, reader.GetGuid(0), reader.GetString(1));
             return new ReceiptSnapshot(receipt, reader.IsDBNull(2) ? 0 : reader.GetInt64(2));
         }
-    }
-
-    // Slot by slot, so that only due rows are read. Copies of other databases' rows would stay due, and fill the result.
-    internal static Task<IReadOnlyList<DueRecord>> ScanDueAsync(
-        GuardedSource source, SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
-    {
-        return source.QueryAsync(layout => [Command(layout)], (rows, _) => Sql.RowsAsync(rows, Read, cancellationToken), cancellationToken);
-
-        NpgsqlBatchCommand Command(DatabaseLayout? layout)
-        {
-            var isHeld = layout is null ? "" : $" and substr($4, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";
-            var command = Sql.Command(
-                $"""
-                select d.kind, d.key, d.due_at from unnest($1) as s (slot) cross join lateral (
-                    select r.kind, r.key, r.due_at from actors.record r
-                    where r.slot = s.slot and r.due_at is not null and r.due_at <= now() + $3 * interval '1 microsecond'{isHeld}
-                        and (r.due_at <= now() or starts_with(r.kind, '{StoredKind.Early.Name}'))
-                    order by r.due_at limit $2) d
-                order by d.due_at limit $2
-                """,
-                Sql.Shorts([.. Enumerable.Range(slots.First, slots.Last - slots.First + 1).Select(slot => (short)slot)]), Sql.Long(limit),
-                Sql.Long(ahead.Ticks / TimeSpan.TicksPerMicrosecond));
-            if (layout is not null) command.Parameters.Add(Sql.Text(layout.Held.ToBits()));
-            return command;
-        }
-
-        static DueRecord Read(NpgsqlDataReader row)
-            => new(RecordKey.Create(row.GetString(0), row.GetString(1)), row.GetFieldValue<DateTimeOffset>(2));
     }
 
     /// <summary>Reads the columns version, state, status, due_at, tags, updated_at, the first at <paramref name="from"/>.</summary>

@@ -101,7 +101,6 @@ internal sealed class PostgresSources : IAsyncDisposable
         // A batch of hundreds of rows is sent in one piece, because each piece wakes the server.
         text.WriteBufferSize = 64 * 1024;
         text.CommandTimeout = (int)Math.Ceiling(commandTimeout.TotalSeconds);
-        builder.EnableArrays();
         return builder.Build();
     }
 
@@ -119,6 +118,7 @@ internal sealed class PostgresSources : IAsyncDisposable
         var builder = PostgresConnections.CreateSlim(ReadAddress(options.ConnectionString), isLongSilent: name == StartName);
         // The schema has only built-in types. Each pool would otherwise begin with a costly query of the catalog.
         builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        builder.EnableArrays();
         var text = builder.ConnectionStringBuilder;
         text.ApplicationName = name ?? text.ApplicationName ?? "actors";
         if (options.PasswordProvider is not { } provider) return builder;

@@ -15,6 +15,7 @@ public sealed class TcpProxy : IAsyncDisposable
     private readonly Task _accepting;
     private volatile int _server;
     private volatile TaskCompletionSource _open = new();
+    private TaskCompletionSource? _stalled;
     private volatile bool _deaf;
     private int _answersLost;
     private int _requestsKept;
@@ -49,11 +50,21 @@ public sealed class TcpProxy : IAsyncDisposable
     /// <summary>From now on what clients send is kept back.</summary>
     public void KeepRequests() => _open = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Connections with a request that was kept back hang until <see cref="Heal"/>. All others work again.</summary>
+    public void HealOthers()
+    {
+        var open = new TaskCompletionSource();
+        open.SetResult();
+        _stalled = _open;
+        _open = open;
+    }
+
     /// <summary>Delivers what was kept back, also of clients that are gone, and loses nothing more.</summary>
     public void Heal()
     {
         _deaf = false;
         _open.TrySetResult();
+        _stalled?.TrySetResult();
     }
 
     public async ValueTask DisposeAsync()
@@ -106,8 +117,9 @@ public sealed class TcpProxy : IAsyncDisposable
         var reading = ReadAsync(client, async bytes => await sent.Writer.WriteAsync(bytes)).ContinueWith(_ => sent.Writer.Complete(), TaskScheduler.Default);
         await foreach (var bytes in sent.Reader.ReadAllAsync())
         {
-            if (!_open.Task.IsCompleted) Interlocked.Increment(ref _requestsKept);
-            await _open.Task;
+            var open = _open.Task;
+            if (!open.IsCompleted) Interlocked.Increment(ref _requestsKept);
+            await open;
             await Task.Delay(Latency);
             if (!await TryWriteAsync(server, bytes)) break;
         }

@@ -132,5 +132,34 @@ public abstract partial class RecordDatabaseSpec
         Assert.Equal([due, Key("soon")], found.Select(record => record.Key));
     }
 
+    [Fact]
+    public async Task Sweeps_at_the_same_time_each_have_their_own_slots_limit_and_cancellation()
+    {
+        RecordKey[] keys = [.. Enumerable.Range(0, 40).Select(number => Key($"due-{number}"))];
+        foreach (var key in keys) await CommitAsync(Insert(key) with { Due = DueChange.In(TimeSpan.Zero) });
+        await CommitAsync(Insert(Key("soon")) with { Due = DueChange.In(TimeSpan.FromMinutes(30)) });
+        var quarters = SlotRange.Split(4);
+        using var givenUp = new CancellationTokenSource();
+
+        var cancelled = Scan(SlotRange.All, TimeSpan.Zero, 100, givenUp.Token);
+        var parts = quarters.Select(slots => Scan(slots, TimeSpan.Zero, 100, Cancel)).ToList();
+        var (few, ahead) = (Scan(SlotRange.All, TimeSpan.Zero, 3, Cancel), Scan(SlotRange.All, TimeSpan.FromHours(1), 100, Cancel));
+        await givenUp.CancelAsync();
+
+        foreach (var (slots, part) in quarters.Zip(parts))
+        {
+            var expected = keys.Where(key => key.Slot >= slots.First && key.Slot <= slots.Last);
+            Assert.Equal(expected.ToHashSet(), [.. (await part).Select(record => record.Key)]);
+        }
+
+        Assert.Equal(3, (await few).Count);
+        Assert.Equal((41, Key("soon")), ((await ahead).Count, (await ahead)[^1].Key));
+        await ((Task)cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.False(cancelled.IsFaulted);
+
+        Task<IReadOnlyList<DueRecord>> Scan(SlotRange slots, TimeSpan time, int limit, CancellationToken cancellationToken)
+            => Assert.Single(Store.ScanAhead(slots, time, limit, cancellationToken));
+    }
+
     private Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit) => Assert.Single(Store.ScanDue(slots, limit, Cancel));
 }

@@ -1,0 +1,121 @@
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Actors.Storage.Postgres;
+
+/// <summary>
+/// Finds due records. A silo's sweepers ask at the same moment, so they share a statement. Each would otherwise take a connection of its
+/// own. If that statement fails or is slow, each scan is sent alone, so that one bad connection does not hold up all due records.
+/// </summary>
+internal sealed partial class DueScans(GuardedSource source, ILogger logger)
+{
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private Batch? _gathering;
+
+    internal async Task<IReadOnlyList<DueRecord>> ScanAloneAsync(DueScan scan, CancellationToken cancellationToken)
+        => (await ReadAsync([scan], cancellationToken).ConfigureAwait(false))[0];
+
+    /// <summary>The statement is sent after this call, so it sees every earlier commit.</summary>
+    internal async Task<IReadOnlyList<DueRecord>> ScanTogetherAsync(DueScan scan, CancellationToken cancellationToken)
+    {
+        var (found, place) = Join(scan);
+        if (await found.WaitAsync(cancellationToken).ConfigureAwait(false) is { } shared) return shared[place];
+        return await ScanAloneAsync(scan, cancellationToken).ConfigureAwait(false);
+    }
+
+    // Slot by slot, so that only due rows are read. Copies of other databases' rows would stay due, and fill the result.
+    private static NpgsqlBatchCommand Compose(List<DueScan> scans, DatabaseLayout? layout)
+    {
+        var isHeld = layout is null ? "" : $" and substr($5, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";
+        var command = Sql.Command(
+            $"""
+            select q.ord, d.kind, d.key, d.due_at
+            from unnest($1, $2, $3, $4) with ordinality as q (first_slot, last_slot, ahead, rows_max, ord) cross join lateral (
+                select d.kind, d.key, d.due_at from generate_series(q.first_slot, q.last_slot) as s (slot) cross join lateral (
+                    select r.kind, r.key, r.due_at from actors.record r
+                    where r.slot = s.slot::smallint and r.due_at is not null
+                        and r.due_at <= now() + q.ahead * interval '1 microsecond'{isHeld}
+                        and (r.due_at <= now() or starts_with(r.kind, '{StoredKind.Early.Name}'))
+                    order by r.due_at limit q.rows_max) d
+                order by d.due_at limit q.rows_max) d
+            order by d.due_at
+            """,
+            Column(scan => scan.Slots.First),
+            Column(scan => scan.Slots.Last),
+            Column(scan => scan.Ahead.Ticks / TimeSpan.TicksPerMicrosecond),
+            Column(scan => scan.Limit));
+        if (layout is not null) command.Parameters.Add(Sql.Text(layout.Held.ToBits()));
+        return command;
+
+        NpgsqlParameter Column(Func<DueScan, long> value) => Sql.Longs([.. scans.Select(value)]);
+    }
+
+    private (Task<List<DueRecord>[]?> Found, int Place) Join(DueScan scan)
+    {
+        lock (_lock)
+        {
+            _gathering ??= Open();
+            _gathering.Scans.Add(scan);
+            return (_gathering.Found, _gathering.Scans.Count - 1);
+        }
+    }
+
+    private Batch Open()
+    {
+        List<DueScan> scans = [];
+        using var flow = ExecutionContext.SuppressFlow();
+        return new Batch(scans, Task.Run(() => SendAsync(scans)));
+    }
+
+    /// <summary>Returns null if the statement has failed or is slow.</summary>
+    private async Task<List<DueRecord>[]?> SendAsync(List<DueScan> scans)
+    {
+        await Task.Delay(Gathering, TimeProvider.System).ConfigureAwait(false);
+        lock (_lock) _gathering = null;
+        var reading = TryReadAsync(scans);
+        await ((Task)reading).WaitAsync(Patience, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompleted ? await reading.ConfigureAwait(false) : null;
+    }
+
+    private async Task<List<DueRecord>[]?> TryReadAsync(List<DueScan> scans)
+    {
+        try
+        {
+            return await ReadAsync(scans, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            // The scans that are sent alone report a fault that lasts.
+            LogFailed(logger, exception.Message);
+            return null;
+        }
+    }
+
+    private Task<List<DueRecord>[]> ReadAsync(List<DueScan> scans, CancellationToken cancellationToken)
+    {
+        return source.QueryAsync(layout => [Compose(scans, layout)], ReadRowsAsync, cancellationToken);
+
+        async Task<List<DueRecord>[]> ReadRowsAsync(NpgsqlDataReader rows, DatabaseLayout? layout)
+        {
+            List<DueRecord>[] found = [.. scans.Select(_ => new List<DueRecord>())];
+            while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
+            {
+                var key = RecordKey.Create(rows.GetString(1), rows.GetString(2));
+                found[rows.GetInt64(0) - 1].Add(new DueRecord(key, rows.GetFieldValue<DateTimeOffset>(3)));
+            }
+
+            return found;
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Debug, Message = "The shared scan for due records has failed, so each scan is sent alone: {Fault}")]
+    private static partial void LogFailed(ILogger logger, string fault);
+
+    private sealed record Batch(List<DueScan> Scans, Task<List<DueRecord>[]?> Found);
+}
+
+/// <summary>The arguments of <see cref="IStoreDriver.ScanAheadAsync"/>.</summary>
+internal sealed record DueScan(SlotRange Slots, TimeSpan Ahead, int Limit);
