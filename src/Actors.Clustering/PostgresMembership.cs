@@ -63,13 +63,15 @@ internal sealed class PostgresMembership : IAsyncDisposable
     {
         var builder = CreateBuilder();
         builder.ConnectionStringBuilder.Pooling = false;
-        builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
         return builder.Build();
     }
 
     private NpgsqlDataSourceBuilder CreateBuilder()
     {
         var builder = new NpgsqlDataSourceBuilder(_address).ConfigureTracing(PostgresConnections.TraceOnlyRequests);
+
+        // The table has only built-in types. The pool would otherwise begin with a costly query of the catalog.
+        builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
         var text = builder.ConnectionStringBuilder;
         text.SearchPath = null;
         text.ApplicationName = "actors-membership";

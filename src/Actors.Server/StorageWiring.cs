@@ -1,5 +1,4 @@
 using Actors.Clustering;
-using Actors.Storage;
 using Actors.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -26,11 +25,7 @@ internal static class StorageWiring
                 services.AddSingleton(provider => LocalStore.Create(provider, configuration));
                 break;
             case StorageProvider.Postgres when options.Databases.Count > 0 && addresses.Check.Result().Succeeded:
-                foreach (var database in options.Databases)
-                {
-                    services.AddSingleton<IRecordDatabase>(provider => CreatePostgres(provider, database, options, clustering));
-                }
-
+                foreach (var database in options.Databases) AddPostgres(services, database, options, clustering);
                 break;
             default:
                 // Also for invalid settings: their validator stops the start, and a missing store would only be reported in addition.
@@ -49,20 +44,14 @@ internal static class StorageWiring
         return (options, settings, CheckAddresses(configuration, options));
     }
 
-    private static PostgresDatabase CreatePostgres(
-        IServiceProvider services, string connectionString, StorageOptions options, ClusteringOptions clustering)
-    {
-        var postgres = new PostgresStorageOptions
+    private static void AddPostgres(IServiceCollection services, string address, StorageOptions options, ClusteringOptions clustering)
+        => new ActorsBuilder(services).UsePostgres(address, postgres =>
         {
-            ConnectionString = connectionString,
-            PasswordProvider = PasswordFile.Follow(connectionString, services),
-            ClusterId = clustering.ClusterId,
-            StartTimeout = options.StartTimeout,
-            AllowUnsafe = options.AllowUnsafe,
-            AllowOtherCluster = options.AllowOtherCluster,
-        };
-        return ActivatorUtilities.CreateInstance<PostgresDatabase>(services, postgres);
-    }
+            postgres.ClusterId = clustering.ClusterId;
+            postgres.StartTimeout = options.StartTimeout;
+            postgres.AllowUnsafe = options.AllowUnsafe;
+            postgres.AllowOtherCluster = options.AllowOtherCluster;
+        });
 
     private static StorageOptions Read(SettingsSection settings, IConfiguration configuration, ClusteringOptions clustering)
     {

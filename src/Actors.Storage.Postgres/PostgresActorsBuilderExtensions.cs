@@ -27,10 +27,12 @@ public static class PostgresActorsBuilderExtensions
         ArgumentNullException.ThrowIfNull(actors);
         var options = new PostgresStorageOptions { ConnectionString = connectionString };
         configure?.Invoke(options);
-        actors.Services.AddSingleton<IRecordDatabase>(services => new PostgresDatabase(
+        var database = ServiceDescriptor.Singleton<IRecordDatabase>(services => new PostgresDatabase(
             services.GetService<DatabaseHost>() is { } host ? options.CompletedBy(host) : options,
             services.GetRequiredService<TimeProvider>(),
             services.GetRequiredService<ILogger<PostgresDatabase>>()));
+        actors.Services.Add(database);
+        actors.Services.AddSingleton<IWarmedDatabase>(new PostgresWarmUp(options, () => actors.Services.Contains(database)));
         return actors;
     }
 }

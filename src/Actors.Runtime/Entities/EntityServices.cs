@@ -16,6 +16,7 @@ internal static class EntityServices
     internal static void AddEntities(this IServiceCollection services)
     {
         services.AddActorsOptions<EntityOptions, EntityOptionsValidator>("Actors:Entities");
+        services.AddSingleton<IWarmedFeature, EntityWarmUp>();
         services.TryAddSingleton<IndexCatalog>();
         services.AddHostedService<IndexService>();
         services.TryAddSingleton<EventNames>();

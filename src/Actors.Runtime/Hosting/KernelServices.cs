@@ -7,6 +7,7 @@ using Actors.Storage;
 using Actors.Sweeping;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
@@ -47,6 +48,9 @@ internal static class KernelServices
     private static void AddLifecycle(this IServiceCollection services)
     {
         ProcessTimeProvider.AddTo(services);
+
+        // Right after FirstHostedService, so that the host creates it before the silo.
+        services.Insert(1, ServiceDescriptor.Singleton<IHostedService, WarmUp>());
         services.AddOptions<Registrations>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, RegistrationValidator>());
         services.AddHostedService<InstrumentsStartup>().AddHostedService<DefaultsAdvice>();

@@ -25,6 +25,7 @@ internal static class SagaServices
         services.TryAddSingleton<SagaLimits>();
         services.TryAddSingleton<SagaParticipants>();
         services.TryAddSingleton<SagaTransport>();
+        services.AddSingleton<IWarmedFeature, SagaWarmUp>();
         services.AddHostedService<SagaStatusMonitor>();
         services.TryAddSingleton<SagaBuilds>();
         services.AddGrainService<SagaBuildService>();
