@@ -15,15 +15,22 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
     private readonly Lock _lock = new();
     private Batch? _gathering;
 
+    // Keys are spread evenly over the slots, so the last scan speaks for all.
+    private volatile bool _hasBacklog;
+
     internal async Task<IReadOnlyList<DueRecord>> ScanAloneAsync(DueScan scan, CancellationToken cancellationToken)
         => (await ReadAsync([scan], cancellationToken).ConfigureAwait(false))[0];
 
-    /// <summary>The statement is sent after this call, so it sees every earlier commit.</summary>
+    /// <summary>
+    /// The statement is sent after this call, so it sees every earlier commit. Scans of a backlog are sent alone: they are costly, and the
+    /// server would run them one after another.
+    /// </summary>
     internal async Task<IReadOnlyList<DueRecord>> ScanTogetherAsync(DueScan scan, CancellationToken cancellationToken)
     {
-        var (found, place) = Join(scan);
-        if (await found.WaitAsync(cancellationToken).ConfigureAwait(false) is { } shared) return shared[place];
-        return await ScanAloneAsync(scan, cancellationToken).ConfigureAwait(false);
+        var due = _hasBacklog ? null : await TryShareAsync(scan, cancellationToken).ConfigureAwait(false);
+        due ??= await ScanAloneAsync(scan, cancellationToken).ConfigureAwait(false);
+        _hasBacklog = due.Count == scan.Limit;
+        return due;
     }
 
     // Slot by slot, so that only due rows are read. Copies of other databases' rows would stay due, and fill the result.
@@ -51,6 +58,12 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
         return command;
 
         NpgsqlParameter Column(Func<DueScan, long> value) => Sql.Longs([.. scans.Select(value)]);
+    }
+
+    private async Task<IReadOnlyList<DueRecord>?> TryShareAsync(DueScan scan, CancellationToken cancellationToken)
+    {
+        var (found, place) = Join(scan);
+        return (await found.WaitAsync(cancellationToken).ConfigureAwait(false))?[place];
     }
 
     private (Task<List<DueRecord>[]?> Found, int Place) Join(DueScan scan)

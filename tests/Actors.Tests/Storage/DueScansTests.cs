@@ -1,6 +1,7 @@
 using Actors.Storage;
 using Actors.Storage.Postgres;
 using Actors.Tests.Support;
+using Actors.Tests.Telemetry;
 using Npgsql;
 using static Actors.Tests.Storage.OpenStore;
 
@@ -41,6 +42,29 @@ public sealed class DueScansTests(SharedPostgres postgres)
 
         Assert.NotEqual("0", closed);
         Assert.Equal([Due], await SweepAsync(silo));
+    }
+
+    [Fact]
+    public async Task Sweeps_share_no_statement_while_they_find_full_pages()
+    {
+        await using var silo = await OpenWithDueRecordAsync(await postgres.CreateDatabaseAsync(Cancel));
+        using var traces = new TraceLog("Npgsql");
+
+        await SendsOwnStatementAsync(limit: 1);
+
+        Assert.True(await SendsOwnStatementAsync(limit: 1));
+        await Eventually.HoldsAsync(async () => !await SendsOwnStatementAsync(limit: 2));
+
+        // A shared statement belongs to no caller's trace.
+        async Task<bool> SendsOwnStatementAsync(int limit)
+        {
+            var trace = await traces.RunAsync(async () =>
+            {
+                var scan = Assert.Single(silo.Store.ScanAhead(SlotRange.All, TimeSpan.Zero, limit, Cancel));
+                Assert.Equal(Due, Assert.Single(await scan.WaitAsync(Eventually.DefaultTimeout, Cancel)).Key);
+            });
+            return traces.Spans.Any(span => span.TraceId == trace && span.Source.Name == "Npgsql");
+        }
     }
 
     private static async Task<OpenStore> OpenWithDueRecordAsync(string address)

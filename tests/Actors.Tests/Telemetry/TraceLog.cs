@@ -9,12 +9,14 @@ internal sealed class TraceLog : IDisposable
     private readonly ConcurrentDictionary<ActivityTraceId, bool> _traces = [];
     private readonly ActivityListener _listener;
 
-    internal TraceLog()
+    /// <param name="library">A further source to record.</param>
+    internal TraceLog(string? library = null)
     {
         _listener = new ActivityListener
         {
-            ShouldListenTo = static source => source.Name.StartsWith("Actors.", StringComparison.Ordinal)
-                || source.Name == "Microsoft.Orleans.Application",
+            ShouldListenTo = source => source.Name.StartsWith("Actors.", StringComparison.Ordinal)
+                || source.Name == "Microsoft.Orleans.Application"
+                || source.Name == library,
             Sample = Sample,
             ActivityStopped = span =>
             {
