@@ -25,6 +25,11 @@ public sealed class ServiceTokens
     /// <summary>Creates a token that only one service accepts, for 5 minutes. Create one for each request: it is quick, and needs no call.</summary>
     /// <param name="service">The name of the service to call, such as "billing".</param>
     /// <exception cref="InvalidOperationException">Actors has not responded since this process was started, so others could not check the token.</exception>
+    /// <example>
+    /// <code>
+    /// request.Headers.Authorization = new("Bearer", tokens.CreateFor("billing"));
+    /// </code>
+    /// </example>
     public string CreateFor(string service)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(service);

@@ -120,6 +120,11 @@ public sealed class TestPaymentProvider : IAsyncDisposable
     /// Answers the next charge of a reference with the <c>status</c> "pending". It moves no money until <see cref="Settle"/>, and a refund
     /// cancels it. A repeat with its key gets "pending" also after that.
     /// </summary>
+    /// <example>
+    /// <code>
+    /// provider.Defer("order-1");
+    /// </code>
+    /// </example>
     public void Defer(string reference)
     {
         ArgumentException.ThrowIfNullOrEmpty(reference);
@@ -130,6 +135,11 @@ public sealed class TestPaymentProvider : IAsyncDisposable
     /// <param name="reference">The reference of the charge.</param>
     /// <param name="succeeds">Whether the money moves. Otherwise the charge counts as declined.</param>
     /// <exception cref="InvalidOperationException">No charge of the reference is pending.</exception>
+    /// <example>
+    /// <code>
+    /// provider.Settle("order-1", succeeds: true);
+    /// </code>
+    /// </example>
     public void Settle(string reference, bool succeeds)
     {
         ArgumentException.ThrowIfNullOrEmpty(reference);

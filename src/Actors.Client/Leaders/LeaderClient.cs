@@ -69,6 +69,15 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
     /// counted from before this call. A refusal is returned, not thrown.
     /// </summary>
     /// <exception cref="ActorsException">The role name is invalid, or the outcome is unknown; then repeat the call.</exception>
+    /// <example>
+    /// <code>
+    /// if (await actors.Leaders.HeartbeatAsync("mailer", new Campaign { Candidate = "anna" }) is LeaderReply.Leading leading)
+    /// {
+    ///     await actors.Leaders.ProclaimAsync("mailer", new Proclaim { Candidate = "anna", Term = leading.Term, Value = "ready" });
+    ///     await actors.Leaders.ResignAsync("mailer", "anna", leading.Term);
+    /// }
+    /// </code>
+    /// </example>
     public async Task<LeaderReply> HeartbeatAsync(string role, Campaign campaign, CancellationToken cancellationToken = default)
         => (await SendAsync(role, campaign, cancellationToken).ConfigureAwait(false)).Reply;
 

@@ -94,6 +94,17 @@ public sealed class LockClient
     /// lives. A caller that cancels should call <see cref="CancelRequestAsync"/>.
     /// </summary>
     /// <exception cref="ActorsException"><see cref="ActorsErrorCode.LockHeld"/> with details of the holder, or another refusal.</exception>
+    /// <example>
+    /// <code>
+    /// var request = new AcquireLock { RequestId = Guid.NewGuid().ToString(), Owner = "me", Ttl = TimeSpan.FromSeconds(30) };
+    /// var lease = await actors.Locks.AcquireLeaseAsync("report", request, wait: TimeSpan.Zero);
+    /// await actors.Locks.RenewLeaseAsync("report", lease.LeaseId);
+    /// await actors.Locks.ConvertLeaseAsync("report", lease.LeaseId, lease.FencingToken, LockMode.Shared);
+    /// Refusal? stale = await actors.Locks.CheckAsync("report", lease.FencingToken);  // Null while the token is current.
+    /// await actors.Locks.ReleaseLeaseAsync("report", lease.LeaseId);
+    /// await actors.Locks.CancelRequestAsync("report", request.RequestId);            // After a cancelled acquire. Never throws.
+    /// </code>
+    /// </example>
     public Task<LockGrant> AcquireLeaseAsync(string name, AcquireLock command, TimeSpan wait, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);

@@ -5,6 +5,20 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Sessions;
 
 /// <summary>Opens, renews and ends sessions, for callers that manage them themselves. Calls are repeated until their deadline.</summary>
+/// <example>
+/// <code>
+/// var id = Guid.NewGuid().ToString();
+/// await actors.Sessions.OpenAsync(id, new OpenSession { Owner = "me", Ttl = TimeSpan.FromSeconds(30) });
+/// var request = new AcquireLock { RequestId = Guid.NewGuid().ToString(), Owner = "me", Session = id };
+/// await actors.Locks.AcquireLeaseAsync("import", request, wait: TimeSpan.Zero);
+///
+/// var renewed = await actors.Sessions.RenewAsync(id, seenNote: 0);                      // Also returns the new notes.
+/// var heard = await actors.Sessions.ListenAsync(id, seenNote: 0, wait: TimeSpan.Zero);  // Waits for notes, and does not renew.
+/// var session = await actors.Sessions.DescribeAsync(id);
+/// var open = await actors.Sessions.ListAsync(new ListSessions());
+/// await actors.Sessions.EndAsync(id);
+/// </code>
+/// </example>
 public sealed class SessionClient(GrainCalls calls, TimeProvider time)
 {
     /// <inheritdoc cref="GrainCalls.Logger"/>

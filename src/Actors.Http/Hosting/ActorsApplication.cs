@@ -28,9 +28,8 @@ public static class ActorsApplication
     /// <param name="builder">The builder, or null if the settings cannot be read.</param>
     /// <example>
     /// <code>
-    /// if (!ActorsApplication.TryCreateBuilder(new() { Args = args }, out var builder)) return ActorsApplication.CannotStart;
-    /// builder.AddActorsServer();
-    /// return await builder.RunActorsAsync();
+    /// var start = new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory };
+    /// if (!ActorsApplication.TryCreateBuilder(start, out var builder)) return ActorsApplication.CannotStart;
     /// </code>
     /// </example>
     public static bool TryCreateBuilder(WebApplicationOptions options, [NotNullWhen(true)] out WebApplicationBuilder? builder)

@@ -29,7 +29,7 @@ public sealed class ReadmeExampleTests(InstalledClone clone)
             cd readme
             rm First/First/*.cs
             cat >First/First/Program.cs <<'END'
-            {readme.BlocksIn("csharp").First().Code}
+            {readme.BlocksIn("csharp").Last().Code}
             END
             export Actors__Http__Urls=http://127.0.0.1:{port}
             start dotnet run --project First/First

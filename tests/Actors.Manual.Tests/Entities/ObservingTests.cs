@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Entities;
 
-/// <summary>The examples of docs/observing.md.</summary>
+/// <summary>The examples of observers in docs/reads.md.</summary>
 [SecondTier]
 public sealed class ObservingTests
 {

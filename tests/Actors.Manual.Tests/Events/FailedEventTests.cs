@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Events;
 
-/// <summary>The examples of "Retries, dead letters and outages" in docs/subscriptions.md.</summary>
+/// <summary>The examples of "Retries and outages" in docs/subscriptions.md.</summary>
 [SecondTier]
 public sealed class FailedEventTests
 {

@@ -4,7 +4,7 @@ using Actors.Testing;
 
 namespace Actors.Manual.Tests.Locks;
 
-/// <summary>The examples of docs/locks.md in which the caller renews a lease or a session itself.</summary>
+/// <summary>The XML examples in which the caller renews a lease or a session itself.</summary>
 [SecondTier]
 public sealed class LeaseTests
 {

@@ -7,7 +7,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Manual.Tests.Locks;
 
-/// <summary>The examples of docs/locks.md that use handles.</summary>
+/// <summary>The examples of docs/locks.md and docs/lock-options.md.</summary>
 [SecondTier]
 public sealed class LockTests
 {

@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Manual.Tests.Pages;
 
-/// <summary>Everything that an application calls appears in an example.</summary>
+/// <summary>Everything that an application calls appears in an example, in the manual or in its XML comment.</summary>
 public sealed class ApiCoverageTests
 {
     // Applications may use all public types of these.
@@ -19,14 +19,13 @@ public sealed class ApiCoverageTests
         "Actors.Storage.Sqlite", "Actors.ServiceTokens.AspNetCore",
     ];
 
-    // Many types have a ListAsync or a DescribeAsync, so each must have its examples on its own page.
+    // Many types have a ListAsync or a DescribeAsync, so each must have its examples in its own topic.
     private static readonly Dictionary<string, string[]> TypesByPage = new()
     {
         ["locks"] = ["LockClient", "LockHandle", "LockScope", "SessionClient"],
         ["leaders"] = ["LeaderClient", "LeaderHandle", "LeaderContext", "ILeaderService", "PartitionClient", "PartitionMembership"],
         ["entities"] = ["Entity", "HandlerResult", "HandlerRefusal", "EntityClient", "EntityHandle", "IEntityHandle"],
-        ["sagas"] = ["SagaBuilder", "SagaStepBuilder", "SagaContext", "SagaHandle"],
-        ["sagas-over-http"] = ["HttpCommand", "SagaStep"],
+        ["sagas"] = ["SagaBuilder", "SagaStepBuilder", "SagaContext", "SagaHandle", "HttpCommand", "SagaStep"],
         ["rate-limits"] = ["RateLimitClient"],
         ["schedules"] = ["ScheduleClient", "ScheduleTarget"],
         ["events"] = ["EventFeed"],
@@ -38,27 +37,24 @@ public sealed class ApiCoverageTests
     private static readonly Dictionary<string, string> PagesOfMethods = new()
     {
         ["ActOnTimerAsync"] = "timers",
-        ["DoSaga"] = "composing-sagas",
-        ["EntityClient.ObserveAsync"] = "observing",
+        ["CountMatchesAsync"] = "queries",
+        ["EntityClient.ObserveAsync"] = "reads",
+        ["EntityClient.Query"] = "queries",
+        ["EntityClient.QueryAsync"] = "queries",
         ["EntityClient.ReadAsync"] = "reads",
         ["ExecuteManyAsync"] = "reads",
-        ["FencingToken"] = "composing-sagas",
-        ["HandlerResult.Send"] = "sends",
-        ["HandlerResult.Signal"] = "sends",
-        ["HandlerResult.Start"] = "sends",
-        ["Hold"] = "composing-sagas",
-        ["ListTimersAsync"] = "sends",
+        ["HandlerResult.Send"] = "timers",
+        ["HandlerResult.Signal"] = "timers",
+        ["HandlerResult.Start"] = "timers",
+        ["ListTimersAsync"] = "timers",
         ["NeverExpiring"] = "timers",
         ["ReadManyAsync"] = "reads",
-        ["SagaHandle.ObserveAsync"] = "observing",
+        ["SagaHandle.ObserveAsync"] = "reads",
         ["SagaStepBuilder.RateLimit"] = "rate-limits",
         ["Schedule"] = "timers",
-        ["SignalOrStartAsync"] = "dunning",
-        ["TestPaymentProvider.Defer"] = "sagas",
-        ["TestPaymentProvider.Settle"] = "sagas",
-        ["UndoSaga"] = "composing-sagas",
+        ["SignalOrStartAsync"] = "recipes",
         ["Unschedule"] = "timers",
-        ["WaitForOptional"] = "dunning",
+        ["WaitForOptional"] = "recipes",
     };
 
     // Released as public, but only Actors and its own tests call them.
@@ -82,7 +78,7 @@ public sealed class ApiCoverageTests
                       let page = PagesOfMethods.GetValueOrDefault($"{type}.{method.Name}", PagesOfMethods.GetValueOrDefault(method.Name)!)
                           ?? PageOf(type)
                       let code = page is null ? string.Concat(examples.Values) : examples.GetValueOrDefault(page, "")
-                      where !Regex.IsMatch(code, $@"\b{method.Name}[(<]")
+                      where !Calls(code, method) && !Calls(XmlExamples.Of(method.DeclaringType!), method)
                       select $"{page ?? "any page"}: {type}.{method.Name}";
         Findings.AssertNone(missing.Distinct());
     }
@@ -93,6 +89,8 @@ public sealed class ApiCoverageTests
         var existing = PublicTypes([.. UserAssemblies, .. OtherAssemblies]).Select(NameOf);
         Findings.AssertNone(TypesByPage.Values.SelectMany(types => types).Concat(Plumbing).Except(existing));
     }
+
+    private static bool Calls(string code, MethodInfo method) => Regex.IsMatch(code, $@"\b{method.Name}[(<]");
 
     private static IEnumerable<Type> TypesForApplications()
     {
@@ -121,9 +119,14 @@ public sealed class ApiCoverageTests
         .Where(method => method.GetBaseDefinition() == method)
         .Where(method => !CalledByTheLanguage.Contains(method.Name));
 
-    // Sagas have a page for each task, and these pages count as one.
-    private static string TopicOf(MarkdownPage page)
-        => page.Name.StartsWith("docs/saga-", StringComparison.Ordinal) ? "sagas" : Path.GetFileNameWithoutExtension(page.Name);
+    // These topics have several pages, which count as one.
+    private static string TopicOf(MarkdownPage page) => Path.GetFileNameWithoutExtension(page.Name) switch
+    {
+        "lock-options" => "locks",
+        "webhooks" => "subscriptions",
+        var name when name.Contains("saga", StringComparison.Ordinal) => "sagas",
+        var name => name,
+    };
 
     private static string? PageOf(string type) => TypesByPage.FirstOrDefault(page => page.Value.Contains(type)).Key;
 

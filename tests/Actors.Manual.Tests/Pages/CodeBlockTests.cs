@@ -9,7 +9,7 @@ namespace Actors.Manual.Tests.Pages;
 /// <summary>The checks that need no server. "Write the manual" in CONTRIBUTING.md has the rules.</summary>
 public sealed partial class CodeBlockTests
 {
-    private static readonly CodeBlock FirstExample = new MarkdownPage("README.md").BlocksIn("csharp").First();
+    private static readonly CodeBlock WholeProgram = new MarkdownPage("README.md").BlocksIn("csharp").Last();
     private static readonly string[] Sources = [.. Repository.Files("*.cs").Select(path => WithoutSpace(File.ReadAllText(path)))];
 
     [Fact]
@@ -17,7 +17,7 @@ public sealed partial class CodeBlockTests
     {
         var invented = from page in MarkdownPage.All
                        from block in page.BlocksIn("csharp")
-                       where !IsListOfAliases(block) && !IsFirstExample(block)
+                       where !IsListOfAliases(block) && !IsWholeProgram(block)
                        let parts = Omission().Split(block.Code).Select(WithoutSpace).ToList()
                        where !Sources.Any(source => ContainsInOrder(source, parts))
                        select $"{block.Place}:\n{block.Code}";
@@ -89,12 +89,12 @@ public sealed partial class CodeBlockTests
     // They would apply to a whole project. LegacyClientTests checks that their types exist.
     private static bool IsListOfAliases(CodeBlock block)
     {
-        var isOnUpgradePage = block.Place.StartsWith("docs/upgrading-0.1.md:", StringComparison.Ordinal);
+        var isOnUpgradePage = block.Place.StartsWith("src/Upgrades/programs-of-0.1.md:", StringComparison.Ordinal);
         return isOnUpgradePage && block.Code.StartsWith("global using ", StringComparison.Ordinal);
     }
 
     // ReadmeExampleTests builds and runs it.
-    private static bool IsFirstExample(CodeBlock block) => block == FirstExample;
+    private static bool IsWholeProgram(CodeBlock block) => block == WholeProgram;
 
     private static bool Fits(string[] address, string[] route)
     {

@@ -35,6 +35,16 @@ public sealed partial class PageShapeTests
         Findings.AssertNone(misshapen);
     }
 
+    [Fact]
+    public void Every_edge_case_says_what_to_do()
+    {
+        var descriptive = from page in MarkdownPage.Manual
+                          where page.Prose.Contains(EdgeCases, StringComparison.Ordinal)
+                          where !page.Prose.Contains($"{EdgeCases}\n| case | what to do |", StringComparison.Ordinal)
+                          select page.Name;
+        Findings.AssertNone(descriptive);
+    }
+
     [GeneratedRegex(@"\b\d+\.\d+\.\d+\b")]
     private static partial Regex Version();
 }

@@ -9,7 +9,7 @@ namespace Actors.Manual.Tests.Pages;
 public sealed partial class ShellExampleTests
 {
     // These start their own servers: GettingStartedTests and SagaGuideTests run them.
-    private static readonly string[] RunElsewhere = ["docs/getting-started.md", "docs/sagas-over-http.md"];
+    private static readonly string[] RunElsewhere = ["docs/getting-started.md", "docs/sagas-in-json.md"];
 
     public static TheoryData<string> PageNames
         => [.. MarkdownPage.Manual.Where(page => page.BlocksIn("sh").Any()).Select(page => page.Name).Except(RunElsewhere)];

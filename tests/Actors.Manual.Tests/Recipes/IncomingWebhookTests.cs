@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Recipes;
 
-/// <summary>The recipe of docs/incoming-webhooks.md.</summary>
+/// <summary>The recipe for webhooks in docs/recipes.md.</summary>
 [SecondTier]
 public sealed class IncomingWebhookTests
 {

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Recipes;
 
-/// <summary>The recipe of docs/metering.md.</summary>
+/// <summary>The recipe for usage in docs/recipes.md.</summary>
 [SecondTier]
 public sealed class MeteringTests
 {

@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Recipes;
 
-/// <summary>The recipe of docs/projections.md.</summary>
+/// <summary>The recipe for projections in docs/recipes.md.</summary>
 [SecondTier]
 public sealed class ProjectionTests
 {

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The participant of docs/sagas-over-http.md: an airline with one seat, which declines the card "declined".</summary>
+/// <summary>The participant of docs/saga-services.md: an airline with one seat, which declines the card "declined".</summary>
 internal sealed class AirlineService(WebApplication app, DbDataSource database, DirectoryInfo folder) : IAsyncDisposable
 {
     internal string Url => app.Urls.Single();

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The first saga of docs/sagas.md.</summary>
+/// <summary>The saga of docs/saga-methods.md that calls entities.</summary>
 [SecondTier]
 public sealed class GiftTests
 {

@@ -4,7 +4,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>The C# examples of docs/sagas-over-http.md. SagaGuideTests runs its commands.</summary>
+/// <summary>The C# examples of docs/saga-services.md and docs/sagas-in-json.md.</summary>
 [SecondTier]
 public sealed class HttpSagaTests
 {

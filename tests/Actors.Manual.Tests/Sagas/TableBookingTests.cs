@@ -5,7 +5,7 @@ using Actors.Testing;
 
 namespace Actors.Manual.Tests.Sagas;
 
-/// <summary>Examples of docs/saga-steps.md and docs/sends.md.</summary>
+/// <summary>Examples of docs/saga-steps.md and docs/timers.md.</summary>
 [SecondTier]
 public sealed class TableBookingTests
 {

@@ -7,7 +7,7 @@ using Orders;
 
 namespace Actors.Manual.Tests.Samples;
 
-/// <summary>Runs the application of "Add Actors to your application".</summary>
+/// <summary>Runs the application of docs/your-application.md.</summary>
 [SecondTier, Collection(LongestFirst.Mark + nameof(OrdersTests))]
 public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<OrdersTests.Postgres>
 {

@@ -4,7 +4,7 @@ using Actors.Testing;
 
 namespace Actors.Manual.Tests.Sends;
 
-/// <summary>Examples of docs/sends.md.</summary>
+/// <summary>Examples of sends in docs/timers.md.</summary>
 [SecondTier]
 public sealed class SendExamples
 {

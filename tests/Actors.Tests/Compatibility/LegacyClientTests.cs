@@ -115,7 +115,7 @@ public sealed class LegacyClientTests(HttpNode node) : IClassFixture<HttpNode>
     public void Every_using_alias_of_the_guide_names_a_public_type()
     {
         var types = Recordings.Libraries.SelectMany(library => library.GetExportedTypes()).Select(type => type.FullName!.Replace('+', '.'));
-        var targets = File.ReadLines(Path.Combine(Repository.Root, "docs", "upgrading-0.1.md"))
+        var targets = File.ReadLines(Path.Combine(Repository.Root, "src", "Upgrades", "programs-of-0.1.md"))
             .Where(line => line.StartsWith("global using ", StringComparison.Ordinal))
             .Select(line => line.Split(" = ")[1].TrimEnd(';'))
             .ToList();

@@ -12,7 +12,7 @@ public sealed class ReleasedTypeTests
 {
     private const string TypesFile = "types.txt";
 
-    // Several names of 0.1.0 mean something else since 0.2.0: see docs/upgrading-0.1.md.
+    // Several names of 0.1.0 mean something else since 0.2.0: see src/Upgrades/programs-of-0.1.md.
     public static TheoryData<string> Releases => Recordings.Since("0.2.0");
 
     [Theory]

@@ -51,7 +51,7 @@ public sealed class PillarTests
         var headings = page.Prose.Split('\n').Where(line => line.StartsWith("## ", StringComparison.Ordinal));
 
         Assert.Equal("csharp", page.Blocks[0].Language);
-        Assert.NotEmpty(page.BlocksIn("sh"));
+        Assert.NotEmpty(page.BlocksIn("sh", "bash"));
         Assert.Equal(["## Guarantees", "## Limits"], headings.Except(["## Edge cases"]).TakeLast(2));
     }
 }

@@ -5,7 +5,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Tests.Silos;
 
-/// <summary>Runs the commands of docs/sagas-over-http.md while a process is killed.</summary>
+/// <summary>Runs the commands of docs/sagas-in-json.md while a process is killed.</summary>
 [SecondTier]
 public sealed partial class SagaGuideTests
 {
@@ -57,7 +57,7 @@ public sealed partial class SagaGuideTests
     {
         await using var services = new Services();
         await services.StartAsync(Cancel);
-        var page = await File.ReadAllTextAsync(Path.Combine(Docs, "sagas-over-http.md"), Cancel);
+        var page = await File.ReadAllTextAsync(Path.Combine(Docs, "sagas-in-json.md"), Cancel);
         var blocks = Blocks().Matches(page).Skip(1).Select(block => block.Groups[1].Value).ToList();
         Assert.Equal(nodes.Length, blocks.Count);
         Assert.Contains("\"hash\"", await RunAsync(0), StringComparison.Ordinal);

@@ -6,6 +6,17 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Leaders.Partitions;
 
 /// <summary>Divides the partitions of a group among its members. Each partition has at most one owner at a time.</summary>
+/// <example>
+/// <code>
+/// var groups = actors.Leaders.Partitions;
+/// var reply = await groups.HeartbeatAsync("mailboxes", new MemberHeartbeat { Member = "anna", Partitions = 8 });
+/// var now = await groups.DescribeAsync("mailboxes");
+/// var next = await groups.WaitAsync("mailboxes", now.Generation, wait: TimeSpan.FromSeconds(1));
+/// IAsyncEnumerable&lt;GroupDescription&gt; changes = groups.ObserveAsync("mailboxes");
+/// var all = await groups.ListAsync(new ListGroups());
+/// await groups.LeaveAsync("mailboxes", "anna");
+/// </code>
+/// </example>
 public sealed class PartitionClient(GrainCalls calls, TimeProvider time)
 {
     /// <inheritdoc cref="GrainCalls.Logger"/>

@@ -7,7 +7,7 @@ using static Actors.Sagas.SagaRules;
 
 namespace Actors.Sagas.Definitions;
 
-/// <summary>Reads and validates a definition in JSON. docs/sagas-over-http.md describes the format.</summary>
+/// <summary>Reads and validates a definition in JSON. docs/sagas-in-json.md describes the format.</summary>
 internal sealed class DefinitionReader
 {
     private const int LengthMax = 64 * 1024;

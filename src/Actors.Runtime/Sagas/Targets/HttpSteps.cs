@@ -4,7 +4,7 @@ using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>Steps that send a request to a service. docs/sagas-over-http.md has the contract.</summary>
+/// <summary>Steps that send a request to a service. docs/saga-services.md has the contract.</summary>
 internal sealed class HttpSteps : StepTarget
 {
     /// <summary>

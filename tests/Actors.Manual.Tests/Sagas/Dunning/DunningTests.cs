@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Sagas.Dunning;
 
-/// <summary>The recipe of docs/dunning.md, judged by the books of a provider.</summary>
+/// <summary>The recipe for invoices in docs/recipes.md, judged by the books of a provider.</summary>
 [SecondTier]
 [Collection(LongestFirst.Mark + nameof(DunningTests))]
 public sealed class DunningTests : IAsyncLifetime

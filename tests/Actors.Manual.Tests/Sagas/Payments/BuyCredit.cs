@@ -1,4 +1,3 @@
-using Actors.Manual.Tests.Entities;
 using Actors.Sagas;
 using Microsoft.Extensions.Options;
 
@@ -14,7 +13,7 @@ public sealed class BuyCredit(IOptions<PaymentOptions> options) : SagaDefinition
             .Do(x => Post("charges", x.Id, new { Reference = x.Id, Amount = x.Input.Price }) with { RefusedStatuses = [402] })
             .Undo(x => Post("refunds", x.Id, new { Charge = x.Result(Charge).Id })))
         .Pivot("credit", step => step
-            .Do<Wallet>(x => x.Input.Customer, x => new Deposit(x.Input.Credit)));
+            .Do<ICredits>((credits, x, token) => credits.AddAsync(x.Id, x.Input.Customer, x.Input.Credit, token)));
 
     private HttpCommand Post(string path, string orderId, object body)
     {

@@ -22,7 +22,8 @@ public sealed class PaymentTests
             builder.Configuration["Payments:Url"] = provider.Url;
             builder.Configuration["Payments:ApiKey"] = "test-key";
             builder.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<BuyCredit>());
+            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga<BuyCredit>());
+            builder.Services.AddScoped<ICredits, Credits>();
             builder.Services.Configure<PaymentOptions>(builder.Configuration.GetSection("Payments"));
         });
         var actors = server.Client;
@@ -42,6 +43,24 @@ public sealed class PaymentTests
     }
 
     [Fact]
+    public async Task A_test_host_charges_once_after_a_lost_response()
+    {
+        await using var provider = await TestPaymentProvider.StartAsync();
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<BuyCredit>(), silo =>
+        {
+            provider.ConfigureSilo(silo);
+            silo.Services.Configure<PaymentOptions>(options => options.Url = provider.Url);
+            silo.Services.AddScoped<ICredits, Credits>();
+        });
+        provider.Inject("order-1", PaymentFault.LostResponse);      // Or provider.Decline("order-1").
+
+        await host.Client.Sagas.StartAsync("order-1", new CreditOrder("ada", Price: 900, Credit: 1000));
+        await host.SettleAsync();
+
+        Assert.Equal(new PaymentBooks { Charges = 1, Balance = 900 }, provider.BooksOf("order-1"));
+    }
+
+    [Fact]
     public async Task The_books_agree_with_both_sagas_when_replies_are_lost()
     {
         await using var provider = await TestPaymentProvider.StartAsync();
@@ -51,6 +70,7 @@ public sealed class PaymentTests
         {
             provider.ConfigureSilo(silo);
             silo.Services.Configure<PaymentOptions>(options => (options.Url, options.ApiKey) = (provider.Url, "test-key"));
+            silo.Services.AddScoped<ICredits, Credits>();
             silo.Services.AddSingleton<ICards>(new Cards(http));
         });
 

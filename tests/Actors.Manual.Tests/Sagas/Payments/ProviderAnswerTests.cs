@@ -23,6 +23,7 @@ public sealed class ProviderAnswerTests : IAsyncLifetime
             silo =>
             {
                 _provider.ConfigureSilo(silo);
+                silo.Services.AddScoped<ICredits, Credits>();
                 silo.Services.Configure<PaymentOptions>(options => (options.Url, options.ApiKey) = (_provider.Url, "test-key"));
             });
     }
