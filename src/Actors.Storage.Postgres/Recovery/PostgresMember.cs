@@ -38,6 +38,8 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
 
     public string Place { get; }
 
+    public StoreKind Kind => StoreKind.Postgres;
+
     public IDatabaseServer Server => this;
 
     public IMetaTable Meta => field ??= new PostgresMetaTable(Reads);

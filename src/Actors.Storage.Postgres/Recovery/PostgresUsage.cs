@@ -27,6 +27,10 @@ internal sealed class PostgresUsage(PostgresSources sources, GuardedSource reads
         union all select gid, prepared, now() from pg_prepared_xacts
         """;
 
+    // Neon needs no standby, because a commit waits for a majority of its log servers.
+    private const string LacksStandby =
+        $"select current_setting('synchronous_standby_names') = '' and {PostgresServerState.NeonBranchSql} is null";
+
     private readonly WriteFailures _failures = new(time);
 
     // The server hides when the transactions of other roles began. They are at least as old as their first sight.
@@ -53,19 +57,22 @@ internal sealed class PostgresUsage(PostgresSources sources, GuardedSource reads
 
     internal Task<DatabaseUsage> MeasureAsync(CancellationToken cancellationToken)
     {
-        return reads.QueryAsync(ReadAsync, cancellationToken, Sql.Command(Sizes), Sql.Command(Transactions));
+        return reads.QueryAsync(ReadAsync, cancellationToken, Sql.Command(Sizes), Sql.Command(Transactions), Sql.Command(LacksStandby));
 
         async Task<DatabaseUsage> ReadAsync(NpgsqlDataReader reader)
         {
             var tables = await Sql.RowsAsync(reader, ReadTable, cancellationToken).ConfigureAwait(false);
             await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
             var open = await Sql.RowsAsync(reader, ReadTransaction, cancellationToken).ConfigureAwait(false);
+            await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            var lacksStandby = await Sql.RowsAsync(reader, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false);
             _began = open.DistinctBy(transaction => transaction.Id).ToDictionary(one => one.Id, one => one.Began);
             if (tables[0].IsReadOnly) sources.Clear();
             return new DatabaseUsage(tables[0].Size, tables[1].Size, tables[2].Size)
             {
                 WriteFault = tables[0].IsReadOnly ? ReadOnly : _failures.Fault,
                 OldestTransaction = open.Select(transaction => transaction.Age).Append(TimeSpan.Zero).Max(),
+                LacksStandby = lacksStandby[0],
             };
         }
     }

@@ -11,6 +11,8 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock, 
 
     public string Place => $"The file '{database.FilePath}'";
 
+    public StoreKind Kind => StoreKind.Sqlite;
+
     public IDatabaseServer? Server => null;
 
     public IMetaTable Meta => field ??= new SqliteMetaTable(database);

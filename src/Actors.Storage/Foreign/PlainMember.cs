@@ -5,6 +5,8 @@ internal sealed class PlainMember : IStoreMember
 {
     public string Place => "The database";
 
+    public StoreKind Kind => StoreKind.Custom;
+
     public IDatabaseServer? Server => null;
 
     public IMetaTable? Meta => null;

@@ -7,6 +7,8 @@ internal sealed class MemoryMember(MemoryTables tables, Lock gate, TimeProvider 
 
     public string Place => "The database in memory";
 
+    public StoreKind Kind => StoreKind.Memory;
+
     public IDatabaseServer? Server => null;
 
     public IMetaTable? Meta => null;

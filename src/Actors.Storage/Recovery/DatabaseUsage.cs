@@ -11,6 +11,9 @@ internal sealed record DatabaseUsage(TableSize Records, TableSize Receipts, Tabl
 
     /// <summary>The age of the oldest transaction that keeps old row versions; null on SQLite.</summary>
     internal TimeSpan? OldestTransaction { get; init; }
+
+    /// <summary>Whether its server acknowledges a commit that no other server has; null on SQLite.</summary>
+    internal bool? LacksStandby { get; init; }
 }
 
 internal readonly record struct TableSize(long Rows, long Bytes);

@@ -9,6 +9,8 @@ internal interface IStoreMember
     /// <summary>Names the database as the subject of a sentence, without secrets.</summary>
     string Place { get; }
 
+    StoreKind Kind { get; }
+
     /// <summary>Null unless it is on a server, which all silos of a cluster must share.</summary>
     IDatabaseServer? Server { get; }
 

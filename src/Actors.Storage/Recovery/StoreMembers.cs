@@ -99,6 +99,7 @@ internal sealed partial class StoreMembers : IAsyncDisposable
         var hold = Recovery.HoldLeft(epoch);
         return new StoreStatus(databases, epoch, StoreRecovery.Estimate(hold), backup?.BackupAt, age < TimeSpan.Zero ? TimeSpan.Zero : age)
         {
+            Kind = _members[0].Kind,
             IsPaused = hold == StoreRecovery.Endless,
             Now = answers.Max(answer => answer.Report?.Now),
             Plan = GrowthStatus.PlanOf(map, answers.FirstOrDefault().Report?.Obstacle),

@@ -12,6 +12,8 @@ internal sealed record StoreStatus(
     /// <summary>The latest clock of the databases; null if none answers.</summary>
     internal DateTimeOffset? Now { get; init; }
 
+    internal StoreKind Kind { get; init; }
+
     internal bool IsPaused { get; init; }
 
     internal PlanStatus? Plan { get; init; }
@@ -37,6 +39,18 @@ internal sealed record DatabaseStatus(string Id, string Slots, string? Fault)
 
     /// <summary>Null if it could not be measured.</summary>
     internal DatabaseUsage? Usage { get; init; }
+}
+
+/// <summary>The driver of a store. All its databases have the same one.</summary>
+internal enum StoreKind
+{
+    Unknown = 0,
+    Memory = 1,
+    Sqlite = 2,
+    Postgres = 3,
+
+    /// <summary>An application's own <see cref="IRecordDatabase"/>.</summary>
+    Custom = 4,
 }
 
 /// <summary>What a database is to its store.</summary>
