@@ -70,6 +70,10 @@ internal sealed record StoreDescription
     /// <summary>Whether the hold lasts until the store is resumed.</summary>
     [Id(8)]
     public bool IsPaused { get; init; }
+
+    /// <summary>Null if the silo is of release 0.5.0 or earlier.</summary>
+    [Id(9)]
+    public SetupDescription? Setup { get; init; }
 }
 
 /// <summary>A database. <paramref name="Fault"/> says why it cannot be used now, and is null if it can.</summary>

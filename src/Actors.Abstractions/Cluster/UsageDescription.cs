@@ -8,7 +8,8 @@ internal sealed record UsageDescription(
     [property: Id(2)] SizeDescription Events,
     [property: Id(3)] string? WriteFault,
     [property: Id(4)] long? FreeBytes,
-    [property: Id(5)] TimeSpan? OldestTransaction);
+    [property: Id(5)] TimeSpan? OldestTransaction,
+    [property: Id(6)] bool? LacksStandby);
 
 /// <summary>An estimate of a table with its indexes.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Cluster.SizeDescription")]

@@ -35,6 +35,11 @@ internal static class ShowCommand
     private static JsonObject ForPeople(JsonNode store)
     {
         var shown = store.DeepClone().AsObject();
+
+        // 'actors doctor' explains these.
+        shown.Remove("setup");
+        foreach (var database in shown["databases"]!.AsArray()) database!.AsObject().Remove("lacksStandby");
+
         shown["sizes"] = new JsonArray([.. shown["databases"]!.AsArray().Select(one => TakeSizes(one!.AsObject())).OfType<JsonNode>()]);
         if (store["plan"] is not { } plan) return shown;
 

@@ -10,6 +10,7 @@ namespace Actors.Cluster;
 /// <param name="Plan">The plan to add or drain a database; null if there is none, also when it is complete.</param>
 /// <param name="Fault">Names the slots that have two owners or none, and so cannot be used; null if there are none.</param>
 /// <param name="Paused">Whether nothing acts by itself until the store is resumed. The hold lasts that long, whatever its estimate.</param>
+/// <param name="Setup">How the store and its silos are configured; null if the silo is of release 0.5.0 or earlier.</param>
 internal sealed record StoreBody(
     IReadOnlyList<DatabaseBody> Databases,
     long Epoch,
@@ -19,7 +20,8 @@ internal sealed record StoreBody(
     long? BackupAgeSeconds,
     StorePlanBody? Plan,
     string? Fault,
-    bool Paused)
+    bool Paused,
+    SetupBody? Setup = null)
 {
     internal static StoreBody From(StoreDescription store) => new(
         [.. store.Databases.Select(DatabaseBody.From)],
@@ -30,7 +32,8 @@ internal sealed record StoreBody(
         (long?)store.BackupAge?.TotalSeconds,
         store.Plan is { } plan ? StorePlanBody.From(plan) : null,
         store.Fault,
-        store.IsPaused);
+        store.IsPaused,
+        store.Setup is { } setup ? SetupBody.From(setup) : null);
 }
 
 /// <summary>A database of the store.</summary>
@@ -46,6 +49,7 @@ internal sealed record StoreBody(
 /// <param name="Sizes">What it keeps; null if it could not be measured.</param>
 /// <param name="FreeBytes">The room on the disk of a SQLite file; else null.</param>
 /// <param name="OldestTransactionSeconds">The age of the oldest open transaction in PostgreSQL; else null.</param>
+/// <param name="LacksStandby">Whether synchronous_standby_names is empty. False on Neon; null if unknown or not PostgreSQL.</param>
 internal sealed record DatabaseBody(
     string Id,
     string Role,
@@ -58,7 +62,8 @@ internal sealed record DatabaseBody(
     string? WriteFault,
     DatabaseSizesBody? Sizes,
     long? FreeBytes,
-    long? OldestTransactionSeconds)
+    long? OldestTransactionSeconds,
+    bool? LacksStandby = null)
 {
     internal static DatabaseBody From(DatabaseDescription database) => new(
         database.Id,
@@ -72,7 +77,8 @@ internal sealed record DatabaseBody(
         database.Usage?.WriteFault,
         database.Usage is { } usage ? DatabaseSizesBody.From(usage) : null,
         database.Usage?.FreeBytes,
-        (long?)database.Usage?.OldestTransaction?.TotalSeconds);
+        (long?)database.Usage?.OldestTransaction?.TotalSeconds,
+        database.Usage?.LacksStandby);
 }
 
 /// <summary>The progress of a plan.</summary>

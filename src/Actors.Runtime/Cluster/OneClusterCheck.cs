@@ -4,8 +4,6 @@ using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
-using Orleans.Configuration;
 
 namespace Actors.Cluster;
 
@@ -31,8 +29,7 @@ internal sealed partial class OneClusterCheck(
     // The store reports a database that is down.
     protected override LogLevel FailureLevel => LogLevel.Debug;
 
-    private bool IsSingleNode
-        => services.GetRequiredService<IOptions<DevelopmentClusterMembershipOptions>>().Value.PrimarySiloEndpoint is not null;
+    private bool IsSingleNode => !ClusterSetup.HasMembershipTable(services);
 
     public void Participate(ISiloLifecycle lifecycle)
     {

@@ -7,7 +7,8 @@ namespace Actors.Cluster;
 
 /// <summary>Callers that arrive together share one description, because a database that is down delays it for seconds.</summary>
 [Reentrant, StatelessWorker(1), GrainType(GrainTypes.Store)]
-internal sealed class StoreGrain(StoreAdministration store, StoreChanges changes, StoreResumer resumer, TimeProvider time)
+internal sealed class StoreGrain(
+    StoreAdministration store, StoreChanges changes, StoreResumer resumer, ClusterSetup setup, TimeProvider time)
     : WorkerGrain, IStoreGrain
 {
     private SharedReading<StoreStatus>? _status;
@@ -27,6 +28,7 @@ internal sealed class StoreGrain(StoreAdministration store, StoreChanges changes
             Plan = status.Plan is { } plan ? Describe(plan) : null,
             Fault = status.Fault,
             IsPaused = status.IsPaused,
+            Setup = setup.Describe(status.Kind),
         };
     }
 
@@ -71,7 +73,8 @@ internal sealed class StoreGrain(StoreAdministration store, StoreChanges changes
         Describe(usage.Events),
         usage.WriteFault,
         usage.FreeBytes,
-        usage.OldestTransaction);
+        usage.OldestTransaction,
+        usage.LacksStandby);
 
     private static SizeDescription Describe(TableSize size) => new(size.Rows, size.Bytes);
 

@@ -25,7 +25,7 @@ internal static class KernelServices
     internal static void AddKernel(this ISiloBuilder silo)
     {
         silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
-        silo.UseSiloMetadata(SiloMetadataItems.Create());
+        silo.AddMetadata();
         silo.AddIncomingGrainCallFilter<ReminderPause>();
         ActorsDefaults.AddTo(silo.Services);
         silo.Services.AddRecordStore();
@@ -36,13 +36,21 @@ internal static class KernelServices
         silo.Services.AddMemoryGuard();
     }
 
+    private static void AddMetadata(this ISiloBuilder silo)
+    {
+        // The options are known only when the host is built. Orleans copies the items then, in a callback that follows this one.
+        var items = SiloMetadataItems.Create();
+        silo.Services.AddOptions<SiloMetadata>().Configure<IServiceProvider>((_, provider) => ClusterSetup.AddOwnItems(items, provider));
+        silo.UseSiloMetadata(items);
+    }
+
     private static void AddCluster(this IServiceCollection services)
     {
         services.AddSingleton(typeof(SiloCalls<>));
         services.AddHostedService<ClusterGauges>().AddHostedService<StoreGauges>();
         services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();
         services.AddGrainService<DatabaseProbe>().AddSingleton<LossCheck>();
-        services.AddSingleton<StoreResumer>();
+        services.AddSingleton<StoreResumer>().AddSingleton<ClusterSetup>();
     }
 
     private static void AddLifecycle(this IServiceCollection services)

@@ -1,0 +1,24 @@
+namespace Actors.Cluster;
+
+/// <summary>The choices that matter in production.</summary>
+/// <param name="Storage">'postgres', 'sqlite', 'memory', or 'custom' for an application's own driver.</param>
+/// <param name="HasMembershipTable">Whether the silos share a membership table. False for a single node.</param>
+/// <param name="Silos">The active silos.</param>
+internal sealed record SetupBody(string Storage, bool HasMembershipTable, IReadOnlyList<SiloSetupBody> Silos)
+{
+    internal static SetupBody From(SetupDescription setup)
+        => new(setup.Storage, setup.HasMembershipTable, [.. setup.Silos.Select(SiloSetupBody.From)]);
+}
+
+/// <summary>The settings of a silo. They are null if it is of release 0.5.0 or earlier, or has only just joined.</summary>
+/// <param name="Address">Its address.</param>
+/// <param name="Host">The name of its machine; null if unknown.</param>
+/// <param name="Defaults">The release whose defaults it has, such as '0.6'. '0.5' if it has selected none.</param>
+/// <param name="HasExpectedId">Whether Actors:Storage:ExpectedId is set.</param>
+/// <param name="HasSecretKeys">Whether Actors:Storage:SecretKeys has a key.</param>
+internal sealed record SiloSetupBody(
+    string Address, string? Host = null, string? Defaults = null, bool? HasExpectedId = null, bool? HasSecretKeys = null)
+{
+    internal static SiloSetupBody From(SiloSetupDescription silo)
+        => new(silo.Address, silo.Host, silo.Defaults, silo.HasExpectedId, silo.HasSecretKeys);
+}

@@ -1,0 +1,55 @@
+using Actors.Hosting;
+using Actors.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Orleans.Runtime.MembershipService.SiloMetadata;
+
+namespace Actors.Cluster;
+
+/// <summary>Describes how the silos are configured. Each one has that in its metadata, so none needs to be called.</summary>
+internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMetadataCache metadata, IServiceProvider services)
+{
+    private const string Defaults = "actors.defaults";
+    private const string HasExpectedId = "actors.has-expected-id";
+    private const string HasSecretKeys = "actors.has-secret-keys";
+
+    /// <summary>Adds the settings of this silo to its metadata. It reads options, so settings and code count alike.</summary>
+    internal static void AddOwnItems(Dictionary<string, string> items, IServiceProvider services)
+    {
+        var store = ReadUnvalidated<RecordStoreOptions>(services);
+        items[Defaults] = ReadUnvalidated<ActorsDefaults>(services).Release ?? ActorsDefaults.Released;
+        items[HasExpectedId] = $"{!string.IsNullOrWhiteSpace(store.ExpectedId)}";
+        items[HasSecretKeys] = $"{store.SecretKeys.Count > 0}";
+    }
+
+    /// <summary>False if a silo keeps the members in its own memory, as a single node does.</summary>
+    internal static bool HasMembershipTable(IServiceProvider services)
+        => services.GetRequiredService<IOptions<DevelopmentClusterMembershipOptions>>().Value.PrimarySiloEndpoint is null;
+
+    internal SetupDescription Describe(StoreKind kind)
+    {
+        var silos = membership.CurrentSnapshot.Members.Values
+            .Where(member => member.Status == SiloStatus.Active)
+            .Select(Describe)
+            .OrderBy(silo => silo.Address, StringComparer.Ordinal);
+        return new SetupDescription(WireNames.Of(kind), HasMembershipTable(services), [.. silos]);
+    }
+
+    private SiloSetupDescription Describe(ClusterMember member)
+    {
+        var known = metadata.GetSiloMetadata(member.SiloAddress);
+        var silo = SiloMetadataItems.Describe(member, known);
+        return new(silo.Address, silo.Host, known.Metadata.GetValueOrDefault(Defaults), Flag(HasExpectedId), Flag(HasSecretKeys));
+
+        bool? Flag(string name) => bool.TryParse(known.Metadata.GetValueOrDefault(name), out var value) ? value : null;
+    }
+
+    // The host validates the metadata too, and would report each invalid setting a second time.
+    private static T ReadUnvalidated<T>(IServiceProvider services)
+        where T : class
+    {
+        var factory = new OptionsFactory<T>(services.GetServices<IConfigureOptions<T>>(), services.GetServices<IPostConfigureOptions<T>>());
+        return factory.Create(Options.DefaultName);
+    }
+}
