@@ -57,7 +57,7 @@ internal static class DoctorCommand
                 mayAskAgain = fault is { Code: not null, Retryable: true };
             }
 
-            if (mayAskAgain) await ExamineStoreAsync(api, Add, cancellationToken).ConfigureAwait(false);
+            if (mayAskAgain) await ExamineStoreAsync(api, AddRow, cancellationToken).ConfigureAwait(false);
 
             new Printer(global.Json(parsed)).WriteRows(findings, Columns);
             return findings.Exists(finding => $"{finding["result"]}" == "problem") ? ExitCodes.Failed : ExitCodes.Done;
@@ -144,16 +144,18 @@ internal static class DoctorCommand
         }
     }
 
-    private static async Task ExamineStoreAsync(ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)
+    private static async Task ExamineStoreAsync(
+        ApiClient api, Action<string, string, string?> addRow, CancellationToken cancellationToken)
     {
         try
         {
             if (await StoreHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false) is not { } store) return;
-            foreach (var finding in StoreHealth.Examine(store)) add(finding.IsGood, finding.Text, finding.Advice);
+            foreach (var finding in StoreHealth.Examine(store)) addRow(finding.Result, finding.Text, finding.Advice);
+            foreach (var finding in ProductionChecks.Examine(store)) addRow(finding.Result, finding.Text, finding.Advice);
         }
         catch (ApiException fault)
         {
-            add(false, $"The state of the store is unknown. {fault.Message}", null);
+            addRow("problem", $"The state of the store is unknown. {fault.Message}", null);
         }
     }
 

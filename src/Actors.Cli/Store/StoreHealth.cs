@@ -43,7 +43,7 @@ internal static class StoreHealth
         if (plan is not null) yield return ExaminePlan(plan);
 
         if (ExamineRecovery(store) is { } recovery) yield return recovery;
-        if (down.Count < databases.Count) yield return ExamineBackup(store["backupAgeSeconds"]?.GetValue<long>());
+        if (down.Count < databases.Count) yield return ExamineBackup(store);
     }
 
     private static Finding? ExamineRecovery(JsonNode store)
@@ -114,12 +114,13 @@ internal static class StoreHealth
             "It continues when the cause is gone. To end it: actors store cancel")
         : new Finding(IsGood: true, PlanText.Progress(plan), Advice: null);
 
-    private static Finding ExamineBackup(long? ageSeconds)
+    private static Finding ExamineBackup(JsonNode store)
     {
-        if (ageSeconds is not { } seconds)
+        if (store["backupAgeSeconds"]?.GetValue<long>() is not { } seconds)
         {
             // No problem: the store may be for development, or have backups by other means.
-            return new Finding(IsGood: true, "No backup is recorded.", "Run 'actors store backup', unless other tools back up the store.");
+            const string advice = "Run 'actors store backup DIR --keep 7' every day, unless other tools back up the store.";
+            return new Finding(IsGood: true, "No backup is recorded.", advice) { IsWarning = ProductionChecks.IsSqliteOrPostgres(store) };
         }
 
         var age = TimeSpan.FromSeconds(seconds);
@@ -129,5 +130,16 @@ internal static class StoreHealth
             : new Finding(IsGood: true, text, Advice: null);
     }
 
-    internal sealed record Finding(bool IsGood, string Text, string? Advice);
+    internal sealed record Finding(bool IsGood, string Text, string? Advice)
+    {
+        /// <summary>Whether a good finding needs attention all the same. It does not change the exit code.</summary>
+        internal bool IsWarning { get; init; }
+
+        internal string Result => this switch
+        {
+            { IsGood: false } => "problem",
+            { IsWarning: true } => "warning",
+            _ => "ok",
+        };
+    }
 }

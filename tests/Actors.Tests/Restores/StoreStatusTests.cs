@@ -28,7 +28,7 @@ public sealed class StoreStatusTests
 
         using var script = new Script();
         var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors doctor; echo exit $?");
-        Assert.Matches("(?s)ok +No backup is recorded.*exit 0", output);
+        Assert.Matches("(?s)warning +No backup is recorded.*exit 0", output);
     }
 
     [Fact]

@@ -1,0 +1,128 @@
+using System.Text.Json.Nodes;
+using Actors.Hosting;
+using static Actors.Cli.Store.StoreHealth;
+
+namespace Actors.Cli.Store;
+
+/// <summary>
+/// Says what a server lacks for production. These are warnings, because it may be for development. Silos and front ends of release 0.5.0
+/// do not report their setup, so only a reported lack counts.
+/// </summary>
+internal static class ProductionChecks
+{
+    private const string UseCluster =
+        "In production, run at least two silos. Set Actors:Clustering:Provider to Postgres, and ConnectionStrings:actors_postgres to "
+        + "their database.";
+
+    internal static IEnumerable<Finding> Examine(JsonNode store)
+    {
+        if (store["setup"] is not { } setup) yield break;
+        var silos = setup["silos"]!.AsArray().OfType<JsonNode>().ToList();
+        var databases = store["databases"]!.AsArray().OfType<JsonNode>().ToList();
+
+        if (ExamineCluster(setup, silos.Count) is { } cluster) yield return cluster;
+        if (ExamineDefaults(silos) is { } defaults) yield return defaults;
+        if (IsInMemory(setup)) yield break;
+
+        // A custom driver records no id, so its silo would not start with the setting.
+        if (IsSqliteOrPostgres(store) && ExamineExpectedId(silos, databases) is { } expectedId) yield return expectedId;
+        if (ExamineSecretKeys(silos) is { } keys) yield return keys;
+        foreach (var standby in databases.Select(ExamineStandby).OfType<Finding>()) yield return standby;
+    }
+
+    /// <summary>Whether the store is known to record its id and its backups.</summary>
+    internal static bool IsSqliteOrPostgres(JsonNode store)
+    {
+        if (store["setup"] is { } setup) return $"{setup["storage"]}" is "sqlite" or "postgres";
+
+        // Release 0.5.0 does not name its storage, but measures only these two.
+        return store["databases"]!.AsArray().Any(database => database!["sizes"] is not null);
+    }
+
+    private static bool IsInMemory(JsonNode setup) => $"{setup["storage"]}" == "memory";
+
+    private static Finding? ExamineCluster(JsonNode setup, int activeSilos)
+    {
+        if (IsInMemory(setup))
+        {
+            return Warning(
+                "The store is in memory. All state is lost when the server stops.",
+                $"{UseCluster} Remove UseMemory, or the setting Actors:Storage:Provider.");
+        }
+
+        var hasTable = setup["hasMembershipTable"]!.GetValue<bool>();
+        if (hasTable)
+        {
+            if (activeSilos != 1) return null;
+            return Warning(
+                "The cluster has only one active silo. Nothing takes over if it fails.",
+                "Start a second silo, on another machine.");
+        }
+
+        // Orleans' development clustering lets further silos join a primary one.
+        if (activeSilos > 1) return Warning("The silos have no membership table. They depend on their primary silo.", UseCluster);
+
+        var import = $"{setup["storage"]}" == "sqlite" ? " Copy the data there with 'actors store import'." : "";
+        return Warning("The server is a single node. Nothing takes over if it fails.", UseCluster + import);
+    }
+
+    private static Finding? ExamineDefaults(List<JsonNode> silos)
+    {
+        const string current = ActorsDefaults.Current;
+        if (NameLacking(silos, silo => $"{silo["defaults"]}" == ActorsDefaults.Released) is not { } where) return null;
+        return Warning(
+            $"The defaults of {current} are not selected{where}. With the earlier ones, an outage of a minute can undo work.",
+            $"Call actors.UseDefaults(\"{current}\"), or set Actors:Defaults to {current}.");
+    }
+
+    private static Finding? ExamineExpectedId(List<JsonNode> silos, List<JsonNode> databases)
+    {
+        if (NameLacking(silos, silo => IsFalse(silo["hasExpectedId"])) is not { } where) return null;
+
+        // A silo refuses the id of a spare, and that of a drained database once it is removed.
+        var member = databases.Find(database => $"{database["role"]}" == "member" && $"{database["id"]}".Length > 0);
+        var id = member?["id"]?.ToString() ?? "the id of a member in 'actors store show'";
+        return Warning(
+            $"ExpectedId is not set{where}. A wrong address or a lost disk would start an empty store.",
+            $"Set Actors:Storage:ExpectedId to {id}.");
+    }
+
+    private static Finding? ExamineSecretKeys(List<JsonNode> silos)
+    {
+        if (NameLacking(silos, silo => IsFalse(silo["hasSecretKeys"])) is not { } where) return null;
+
+        // A silo with a new key of its own could not read what the others have encrypted.
+        var othersHaveKeys = silos.Exists(silo => silo["hasSecretKeys"]?.GetValue<bool>() is true);
+        var advice = othersHaveKeys
+            ? "Set Actors:Storage:SecretKeys to the keys of the other silos."
+            : "Create a key with 'openssl rand -base64 32', and set Actors:Storage:SecretKeys:0 to it on every silo.";
+        return Warning($"No key for secrets is set{where}. Values marked [Secret] are stored in clear text.", advice);
+    }
+
+    private static Finding? ExamineStandby(JsonNode database)
+    {
+        if ($"{database["role"]}" is not ("member" or "drained")) return null;
+        if (database["lacksStandby"]?.GetValue<bool>() is not true) return null;
+
+        // In the other order, every commit would wait for a standby that does not exist.
+        return Warning(
+            $"The database '{database["id"]}' has no synchronous standby. A failover would lose acknowledged changes.",
+            "Add a standby, and then set synchronous_standby_names. A service that replicates its storage (Aurora, Neon, RDS Multi-AZ) "
+                + "needs none.");
+    }
+
+    /// <summary>Returns the words that name the silos with a lack. They are empty if all have it, and null if none has.</summary>
+    private static string? NameLacking(List<JsonNode> silos, Predicate<JsonNode> lacks)
+    {
+        var lacking = silos.FindAll(lacks);
+        if (lacking.Count == 0) return null;
+        if (lacking.Count == silos.Count) return "";
+
+        var names = lacking.Select(silo => $"{silo["address"]} ('{silo["host"]}')");
+        return $" on the {(lacking.Count == 1 ? "silo" : "silos")} {string.Join(", ", names)}";
+    }
+
+    private static bool IsFalse(JsonNode? flag) => flag?.GetValue<bool>() is false;
+
+    private static Finding Warning(string text, string advice) => new(IsGood: true, text, advice) { IsWarning = true };
+}
