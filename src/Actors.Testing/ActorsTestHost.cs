@@ -131,6 +131,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// locks that the test holds. Returns when due timers have fired, due schedules have run once, expired entities are deleted, and sagas
     /// that were waiting have continued. Timers and reminders of your own grains fire too, but may still be running.
     /// </summary>
+    /// <remarks>If the store is PostgreSQL, this does not move the database's clock.</remarks>
     /// <exception cref="InvalidOperationException">The test has registered its own <see cref="TimeProvider"/>.</exception>
     public Task AdvanceAsync(TimeSpan time) => AdvanceAsync(time, advanceDatabase: null);
 
@@ -139,9 +140,14 @@ public sealed class ActorsTestHost : IAsyncDisposable
         => _time.AdvanceAsync(Services, time, advanceDatabase);
 
     /// <summary>
-    /// Waits until sagas, timers, sends, schedules, subscribers and outboxes have nothing to do. What needs time, a signal or an operator
-    /// counts as settled: a saga that waits or is stuck, a timer that is not due, a dead letter, and a retry that is more than 4 s away.
+    /// Waits until jobs, sagas, timers, sends, schedules, subscribers and outboxes have nothing to do. What needs time, a signal or an
+    /// operator counts as settled: a saga that waits or is stuck, a timer that is not due, a dead letter, and a retry that is more than 4 s
+    /// away.
     /// </summary>
+    /// <remarks>
+    /// It does not wait for leader services, or for events that a consumer has yet to pull. The rate limits of steps and jobs count in real
+    /// time, so 100 calls at 10 a second take about ten seconds, however far the clock was moved.
+    /// </remarks>
     /// <param name="timeout">How long to wait. Default: 30 s.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="TimeoutException">Something is still at work. The message names it.</exception>

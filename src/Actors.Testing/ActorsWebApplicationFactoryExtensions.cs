@@ -19,6 +19,13 @@ public static class ActorsWebApplicationFactoryExtensions
     /// Returns a factory whose application is a single node on free loopback ports. Actors keeps its state in memory, whatever store and
     /// cluster the application has chosen, and its clock can be moved. Each factory has its own state.
     /// </summary>
+    /// <remarks>
+    /// The application's <c>TimeProvider</c> is the clock that moves. Its own database, grain storage and reminders stay as it has
+    /// registered them. If that database is EF Core's in-memory provider, a restart forgets the outbox's undelivered messages. If all
+    /// contexts share one open SQLite connection, that holds too, and the outbox delivers only during <c>SettleAsync</c> and
+    /// <c>AdvanceAsync</c>. If it is a SQLite file, give each factory its own, because <c>EnsureDeleted</c> can fail while the outbox reads
+    /// the file.
+    /// </remarks>
     /// <param name="factory">Its application calls <c>AddActorsServer</c>, or <c>AddActors</c> in <c>UseOrleans</c>.</param>
     /// <example>
     /// <code>

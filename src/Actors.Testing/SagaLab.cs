@@ -34,6 +34,11 @@ public sealed class SagaLab : IAsyncDisposable
         => new(await LabNode.StartAsync(actors, silo).ConfigureAwait(false));
 
     /// <summary>Runs a test without a fault, and then once for each fault at each write and call of that first run.</summary>
+    /// <remarks>
+    /// Each item of a loop adds about ten runs, so test with a short list. To make the saga wait for a lock, first take the lock with
+    /// <c>run.Client.Locks.AcquireLeaseAsync</c>. The clock then jumps to the end of that lease. The signal of an <c>Until</c> is sent
+    /// after the step's first refusal that is retried.
+    /// </remarks>
     /// <param name="test">
     /// Prepares the entities, calls <see cref="SagaLabRun.ExecuteAsync{TDefinition}"/> once, and checks the effects. Each run starts without
     /// entities. Your own services keep their state.

@@ -16,6 +16,11 @@ namespace Actors.Testing;
 /// <c>POST /refunds</c> takes that id as <c>charge</c>, or the <c>reference</c>. Both read JSON, forms, and the header
 /// <see cref="KeyHeader"/>. The outcome of a 200 is at <c>status</c>, and the code of an error is at <c>error.code</c>.
 /// </summary>
+/// <remarks>
+/// A refund can get 404 <c>resource_missing</c> or 400 <c>charge_already_refunded</c>. A repeat of a key gets the first response if that
+/// was 200, 402 or 500. The same key with another body or address gets 422 <c>idempotency_key_reused</c>, and the key of a request in
+/// progress gets 409 <c>idempotency_key_in_use</c>.
+/// </remarks>
 /// <example>
 /// <code>
 /// await using var provider = await TestPaymentProvider.StartAsync();

@@ -4,6 +4,11 @@ namespace Actors;
 /// Runs around every call that Actors makes to the application's services: jobs, the methods of steps and undos, and subscribers. It is
 /// created from the services of that call, before the service that is called. Register it with <c>AddActorsFilter</c>.
 /// </summary>
+/// <remarks>
+/// If a filter catches the exception of <c>proceed</c>, the call still fails. For a step that calls a grain, the filter runs in the saga's
+/// silo, around the call, and the grain reads <see cref="ActorsContext.Current"/>. The log scope of a call has <c>Job</c> and <c>JobId</c>,
+/// or <c>Saga</c>, <c>SagaId</c> and <c>Step</c>.
+/// </remarks>
 /// <example>
 /// <code>
 /// public sealed class TenantFilter(Tenant tenant) : IActorsFilter

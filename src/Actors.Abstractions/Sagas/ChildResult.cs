@@ -11,6 +11,7 @@ namespace Actors.Sagas;
 /// string receipt = x.Result(Payment).Result(Pay.Receipt);
 /// </code>
 /// </summary>
+/// <remarks>Keep an old version of the child until the parents have received the results of its sagas.</remarks>
 [JsonConverter(typeof(Converter))]
 public sealed class ChildResult
 {

@@ -35,6 +35,10 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
     public string KeyHeader { get; init; } = DefaultKeyHeader;
 
     /// <summary>Whether the body, an object, is sent as <c>application/x-www-form-urlencoded</c>. Default: false.</summary>
+    /// <remarks>
+    /// Nested members are named <c>a[b]</c> and <c>a[0][b]</c>, and null members are left out. An array of plain values repeats its name
+    /// for each value. If the service wants brackets there, give the member the whole field name, such as <c>expand[]</c>.
+    /// </remarks>
     public bool IsForm { get; init; }
 
     /// <summary>More statuses that mean done, such as 202 for "queued", or 404 in an undo. Default: none.</summary>
@@ -74,7 +78,9 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
     /// </summary>
     public TimeSpan? KeyLifetime { get; init; }
 
-    /// <summary>How long the service may say that it still works on the request. 1 s to 89 days. Default: null, no limit.</summary>
+    /// <summary>
+    /// How long the service may say that it still works on the request. 1 s to 89 days. Default: null, for as long as the key lasts.
+    /// </summary>
     public TimeSpan? InProgressMax { get; init; }
 
     /// <summary>

@@ -71,6 +71,7 @@ public sealed record ListSagas
     public bool IsSummary { get; init; }
 
     /// <summary>Whether to find only sagas that retry a failed step or undo. Default: false.</summary>
+    /// <remarks>It also finds sagas whose call is held back, or whose service is still working.</remarks>
     [Id(8)]
     public bool IsRetrying { get; init; }
 

@@ -139,6 +139,10 @@ public sealed class SagaBuilder<TInput>
     /// Adds a loop: a step that is executed for each item of a list. Before the pivot it is compensatable and needs an undo or
     /// <c>WithoutUndo</c>; after the pivot it is retriable. Its result is an array with the replies of the items.
     /// </summary>
+    /// <remarks>
+    /// A loop can be inside of <c>When</c>, but not of <c>Parallel</c>. An empty list is done at once, and an item whose reply is empty or
+    /// null has no result. After the pivot, a list or results that exceed the saga's 512 KiB make the saga stuck, so limit the input.
+    /// </remarks>
     /// <typeparam name="TItem">An item: a plain value or record, which is stored as JSON.</typeparam>
     /// <param name="name">The name of the step.</param>
     /// <param name="items">Returns up to 1,000 items, none of them null. The list is stored when the saga reaches the step.</param>
@@ -248,6 +252,7 @@ public sealed class SagaBuilder<TInput>
     }
 
     /// <summary>Sets a deadline that comes from the input. A start whose input gives an invalid time is refused.</summary>
+    /// <remarks>A date that has already passed makes the saga compensate with <c>deadline</c>.</remarks>
     /// <param name="time">Returns a duration from the start, or a date. It cannot read results.</param>
     /// <exception cref="InvalidOperationException">It is called inside of a group or a branch.</exception>
     [OverloadResolutionPriority(-1)]

@@ -46,6 +46,10 @@ public abstract class SagaDefinition
 /// The lambdas may run any number of times, so they must have no side effects and must use only their argument and settings.
 /// The constructor can ask for services that are not scoped, such as <c>IOptions&lt;T&gt;</c>. Only silos create the class.
 /// </summary>
+/// <remarks>
+/// Each silo creates the class once. Running sagas use its current lambdas and settings, so an undo goes to the address that the settings
+/// have when the undo is sent.
+/// </remarks>
 /// <typeparam name="TInput">
 /// The input: a plain record that is sent and stored as JSON. A start with unknown or missing members is refused. Older and newer builds
 /// may read the input of a running saga, so give new members a default value.
@@ -77,6 +81,10 @@ public sealed class SagaAttribute(string name) : Attribute
     /// The version of the steps, 1 or more. A running saga keeps the version that it was started with, so keep the class of an old version
     /// until its sagas have ended. New sagas start with the highest version. Default: 1.
     /// </summary>
+    /// <remarks>
+    /// Changing the signals of a <c>WaitForAny</c> needs a new version. Changing the timeout of a <c>Hold</c> does not, and neither does
+    /// changing a step between <c>Do&lt;TService&gt;</c> and <c>DoGrain</c>, which also keeps the step's idempotency key.
+    /// </remarks>
     public int Version { get; set; } = 1;
 
     /// <summary>

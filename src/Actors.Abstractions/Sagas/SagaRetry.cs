@@ -11,6 +11,11 @@ namespace Actors.Sagas;
 /// With <see cref="RetriedCodes"/> and a <see cref="DelayMax"/> above an hour, the attempts and delays of a step apply to these refusals.
 /// Its other failures are retried in between after at most some minutes, so that a doubt does not last for days.
 /// </summary>
+/// <remarks>
+/// If a pivot calls a method, a grain or a service, each retry after a refusal has a new generated key, because the target remembers its
+/// refusal of the old one. Once an attempt is in doubt, the key stays, unless the pivot has <c>ContinueOn</c>, <c>Until</c> or delays above
+/// an hour.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaRetry")]
 public sealed record SagaRetry
 {

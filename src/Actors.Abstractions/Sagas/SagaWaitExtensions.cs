@@ -6,6 +6,11 @@ namespace Actors.Sagas;
 /// Adds waits whose times come from the input or from results, and waits for the first of several signals. A time is computed once, when
 /// the saga reaches its step. If it is out of range, the step fails with <see cref="SagaErrorCodes.InvalidTime"/>.
 /// </summary>
+/// <remarks>
+/// If a computed date has already passed, a wait for a signal that has not arrived times out at once. In a saga that computes any time, a
+/// start or a signal is refused if it has a <c>DateTime</c> or <c>DateTimeOffset</c> without an offset. Use <c>DateOnly</c> or a string for
+/// a date without a zone.
+/// </remarks>
 public static class SagaWaitExtensions
 {
     /// <summary>Waits for a duration that comes from the saga's data.</summary>
@@ -53,6 +58,7 @@ public static class SagaWaitExtensions
     /// Waits for the first of several signals, and refuses the others. Later steps ask <c>x.HasResult(signal)</c>. The step's own result
     /// is the name of that signal. If there is none in time, the saga compensates; after the pivot, it is stuck.
     /// </summary>
+    /// <remarks>A signal that a later step waits for is kept instead of refused.</remarks>
     /// <param name="saga">The saga.</param>
     /// <param name="name">The name of the step.</param>
     /// <param name="timeout">How long the saga waits.</param>

@@ -11,6 +11,11 @@ namespace Actors.Sagas;
 /// The compiler checks the type. A silo checks at its start that the step exists and comes before the lambdas that read it, if the handle
 /// is a <c>static readonly</c> field.
 /// </summary>
+/// <remarks>
+/// In a step with a handle, call <c>Do</c>, <c>DoGrain</c> or <c>DoSaga</c> before options such as <c>Timeout</c>. The result is stored as
+/// JSON, where the items of a tuple are named <c>item1</c>, <c>item2</c> and so on, and an <c>object</c> is read as a <c>JsonElement</c>. A
+/// field cannot have <c>[Secret]</c>, so keep a secret in a property. Replacing a step's name with a handle needs no new version.
+/// </remarks>
 /// <typeparam name="TResult">The reply of the step. For a loop, an array of the replies.</typeparam>
 /// <param name="name">The name of the step.</param>
 public class StepResult<TResult>(string name) : INamedResult

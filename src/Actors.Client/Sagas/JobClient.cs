@@ -13,6 +13,7 @@ public sealed class JobClient
     internal JobClient(SagaClient sagas, TimeProvider time) => (_sagas, _time) = (sagas, time);
 
     /// <summary>Enqueues the job of an input. Returns when that is durable. To commit it with your rows, use <c>db.Enqueue</c>.</summary>
+    /// <remarks>A repeat throws if the first job was cancelled, or has another input, context or <c>At</c>.</remarks>
     /// <param name="input">The input of a registered job.</param>
     /// <param name="options">The job's id, time and tags. With an id, a repeat of this call finds the first job.</param>
     /// <param name="cancellationToken">Stops waiting. The job may still be enqueued.</param>

@@ -105,6 +105,7 @@ public sealed class SagaHandle
     /// Sends a signal, and starts the saga in the same write if it does not exist yet. So a signal that is early is not refused, and the
     /// saga has it before its first step. It can be repeated with the same payload and input.
     /// </summary>
+    /// <remarks>If the saga exists with another input, it takes the signal and keeps its input. Its history notes the difference.</remarks>
     /// <param name="name">The name of the signal.</param>
     /// <param name="payload">The payload.</param>
     /// <param name="input">The saga's input. It must be the same in every start of the saga.</param>
@@ -163,6 +164,7 @@ public sealed class SagaHandle
         => (await InvokeAsync((grain, attempt) => grain.ActAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Saga;
 
     /// <summary>Returns the history of the saga, oldest entry first.</summary>
+    /// <remarks>The history keeps the start and the newest entries, 200 in all, or fewer if their messages are long.</remarks>
     public async Task<ImmutableArray<SagaHistoryEntry>> HistoryAsync(CancellationToken cancellationToken = default)
     {
         var history = await _calls.ReadAsync(attempt => Grain.HistoryAsync(attempt), cancellationToken).ConfigureAwait(false);

@@ -38,6 +38,10 @@ public static class ActorsJobDbContextExtensions
     }
 
     /// <summary>Cancels a job when the context is saved. If the job has ended by then, or does not exist, nothing happens.</summary>
+    /// <remarks>
+    /// A job that is not saved yet is removed from the context. Otherwise the cancellation arrives after its job, so a job without a delay
+    /// usually runs first. To replace a job, give the new one another id.
+    /// </remarks>
     /// <typeparam name="TInput">The type of the job's input.</typeparam>
     /// <param name="context">The context.</param>
     /// <param name="id">The job's id.</param>

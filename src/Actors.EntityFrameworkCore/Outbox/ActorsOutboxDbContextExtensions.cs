@@ -191,7 +191,7 @@ public static class ActorsOutboxDbContextExtensions
     /// <typeparam name="TEntity">The entity class. The compiler takes it from the command.</typeparam>
     /// <param name="context">The context.</param>
     /// <param name="id">The entity's id.</param>
-    /// <param name="command">The command.</param>
+    /// <param name="command">The command, with at most 1,048,576 characters of JSON.</param>
     /// <exception cref="ActorsException">
     /// The command is invalid or too large, or the silo of this process lacks the entity type.
     /// </exception>

@@ -51,6 +51,10 @@ public sealed class JobBuilder<TInput>
     }
 
     /// <summary>Sets how long an attempt may take. Then its token is signalled, and it is retried. 10 ms to 1 h. Default: 1 h.</summary>
+    /// <remarks>
+    /// If the job ignores its token, its silo starts no other attempt while it runs. If it returns before its attempts are used up, it has
+    /// succeeded.
+    /// </remarks>
     public JobBuilder<TInput> Timeout(TimeSpan timeout)
     {
         _run.Timeout(timeout);

@@ -7,7 +7,7 @@ using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
 
-/// <summary>Decides what a service's response says about a step. The README beside this file has the rules.</summary>
+/// <summary>Decides what a service's response says about a step. responses.md beside this file has the rules.</summary>
 internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOptions options)
 {
     /// <summary>The key in a refusal's facts that makes the outcome <see cref="FailureKind.Undecidable"/>, so it is not retried.</summary>

@@ -32,6 +32,8 @@ public sealed class CollectInvoice(IOptions<Provider> provider) : SagaDefinition
             .When("paid-late", x => x.HasResult(Paid), late => late
                 .Retriable("reinstate", step => step.Do<Customer>(x => x.Input.Customer, x => new Reinstate(x.Id)))));
 
+    // These values describe the test provider. Take yours from your provider's documentation: only a 200 with "succeeded" has collected
+    // the invoice, a 402 proves that no attempt has charged the card, and a key is forgotten after 24 hours.
     private HttpCommand Request(SagaContext<Invoice> x)
         => HttpCommand.Post($"{provider.Value.Url}/charges", new { Reference = x.Id, x.Input.Customer, Amount = x.Input.Cents }) with
         {
