@@ -11,7 +11,7 @@ namespace Actors.Cli.Store;
 internal static class ProductionChecks
 {
     private const string UseCluster =
-        "In production, run at least two silos. Set Actors:Clustering:Provider to Postgres, and ConnectionStrings:actors_postgres to "
+        "In production, run at least three silos. Set Actors:Clustering:Provider to Postgres, and ConnectionStrings:actors_postgres to "
         + "their database.";
 
     internal static IEnumerable<Finding> Examine(JsonNode store)
@@ -56,7 +56,7 @@ internal static class ProductionChecks
             if (activeSilos != 1) return null;
             return Warning(
                 "The cluster has only one active silo. Nothing takes over if it fails.",
-                "Start a second silo, on another machine.");
+                "Run at least three silos, on different machines.");
         }
 
         // Orleans' development clustering lets further silos join a primary one.

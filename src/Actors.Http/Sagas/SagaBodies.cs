@@ -123,7 +123,7 @@ internal static class SagaBodies
 
     /// <summary>A signal.</summary>
     /// <param name="Payload">What the step that waits for it takes.</param>
-    /// <param name="Start">Starts the saga in the same write if it does not exist. An existing saga must have this input.</param>
+    /// <param name="Start">Starts the saga in the same write if it does not exist. An existing saga keeps its own input.</param>
     internal sealed record SignalSagaBody(JsonElement Payload, StartSagaBody? Start = null);
 
     /// <summary>An operator's action on a saga.</summary>
