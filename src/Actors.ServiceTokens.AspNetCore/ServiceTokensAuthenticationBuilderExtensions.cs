@@ -10,6 +10,7 @@ public static class ServiceTokensAuthenticationBuilderExtensions
     /// Adds a scheme that accepts the tokens that other services have created for this one. The user's name is that of the calling service.
     /// If Actors is needed to check a token and does not respond, the challenge is 503.
     /// </summary>
+    /// <remarks>If your application has several authentication schemes, name this scheme in the authorization policy.</remarks>
     /// <param name="builder">The authentication of an application that also calls <c>AddServiceTokens</c>.</param>
     /// <param name="configure">Sets the options.</param>
     /// <param name="scheme">The name of the scheme.</param>

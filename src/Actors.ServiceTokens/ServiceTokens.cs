@@ -47,6 +47,9 @@ public sealed class ServiceTokens
     }
 
     /// <summary>Returns the name of the service that has created the token for this one, or null if the token is not valid.</summary>
+    /// <remarks>
+    /// Clocks may differ by 30 s. Without <paramref name="once"/>, tokens with known keys are also accepted while Actors is down.
+    /// </remarks>
     /// <param name="token">The token.</param>
     /// <param name="once">
     /// Whether to refuse a token that any instance of this service has accepted before, for requests that must not be repeated by others, such as payments. It needs a

@@ -21,6 +21,7 @@ public static class ActorsStreamsSiloBuilderExtensions
     /// Adds a stream provider. It delivers the events of entities, locks, roles and sagas to your own grains that have an
     /// <c>[ImplicitStreamSubscription]</c>, and grains can publish events with it. Requires <c>AddActors</c>. Add it to all silos.
     /// </summary>
+    /// <remarks>Unlike a subscriber, the provider has no batches, and its <c>Timeout</c> is 10 minutes by default.</remarks>
     /// <example>
     /// <code>
     /// builder.UseOrleans(silo => silo.AddActorsStreams("actors"));

@@ -8,6 +8,9 @@ namespace Actors.Streams;
 /// A position in a stream, after one of its events. Pass it to <c>ResumeAsync</c>, and the grain gets all later events again, as long as they are kept.
 /// It stays valid after restarts.
 /// </summary>
+/// <remarks>
+/// To find those events, the silo reads the events of other keys too. So do not resume at an earlier position in every activation.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("Actors.Streams.FeedToken")]
 public sealed class FeedToken : StreamSequenceToken
 {

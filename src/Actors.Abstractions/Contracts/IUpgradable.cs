@@ -6,6 +6,9 @@ namespace Actors;
 /// A type that converts the JSON of its earlier forms. Use it for changes that <see cref="WasNamedAttribute"/> and
 /// <see cref="RemovedMemberAttribute"/> cannot declare.
 /// </summary>
+/// <remarks>
+/// A request that is repeated in its new form has no second effect, but can get <c>request-id-reused</c> instead of the stored reply.
+/// </remarks>
 /// <example>
 /// <code>
 /// public sealed record Price(long Cents) : IUpgradable

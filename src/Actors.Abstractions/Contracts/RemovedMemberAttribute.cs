@@ -1,6 +1,7 @@
 namespace Actors;
 
 /// <summary>Declares that a type no longer has a member. A stored value of it is ignored, and is dropped by the next write.</summary>
+/// <remarks>Computed properties are stored too, unless they have <c>[JsonIgnore]</c>. So declare their removal as well.</remarks>
 /// <example>
 /// <code>
 /// [RemovedMember("fax")]

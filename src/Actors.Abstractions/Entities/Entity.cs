@@ -47,9 +47,14 @@ public abstract class Entity<TState>
     protected bool Exists => Context.State is not null;
 
     /// <summary>The state before the command. It is <c>new TState()</c> if the entity does not exist yet.</summary>
+    /// <remarks>
+    /// Do not modify it. A state that is not immutable is copied for each command, which is slower. If a handler modifies that copy and
+    /// returns <c>Reply</c>, the command fails.
+    /// </remarks>
     protected TState State => field ??= Context.State ?? new TState();
 
     /// <summary>The current time of the database's clock.</summary>
+    /// <remarks>It can lag by as long as it took to load the entity from the database.</remarks>
     protected DateTimeOffset Now => Context.Now;
 
     /// <summary>Stores a new state. The caller gets the reply when the state is durable.</summary>

@@ -122,7 +122,7 @@ public sealed record HandlerResult<TReply> : HandlerResult
 
     /// <summary>Starts a saga. The start is stored with the change, and is retried until the saga exists.</summary>
     /// <typeparam name="TSaga">The saga class.</typeparam>
-    /// <param name="id">The saga's id. If a saga has this id and the same input, nothing more is started.</param>
+    /// <param name="id">The saga's id. If another start has used it, the send fails, even if the input is the same.</param>
     /// <param name="input">The input: a record that implements <c>ISagaInput&lt;TSaga&gt;</c>.</param>
     public HandlerResult<TReply> Start<TSaga>(string id, IStartInput<TSaga> input)
     {

@@ -24,5 +24,8 @@ public sealed class IndexedAttribute(params string[] members) : Attribute
     /// Change it to build the index again. That is needed if stored states now give other values, because a computed member, a default
     /// value or an upgrade function has changed. Default: 0.
     /// </summary>
+    /// <remarks>
+    /// If a member is renamed or gets another kind of type, or the values of its enum change, the index is built again without this.
+    /// </remarks>
     public int Version { get; init; }
 }

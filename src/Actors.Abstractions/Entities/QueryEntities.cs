@@ -14,6 +14,11 @@ public sealed record QueryEntities
     /// Conditions, such as <c>city in (Berlin, "New York") and free > 0</c> or <c>city != null</c>. Write text from users as a JSON string.
     /// Default: null, no condition.
     /// </summary>
+    /// <remarks>
+    /// The operators are =, !=, &lt;, &lt;=, &gt;, &gt;=, <c>in</c> and <c>not in</c>. A value is a word, a JSON string, or text in single
+    /// quotes, and the type of the member decides how it is read. <c>!=</c> also matches null, but a range does not. An empty list matches
+    /// nothing.
+    /// </remarks>
     [Id(1)]
     public string? Where { get; init; }
 

@@ -55,6 +55,7 @@ public sealed record FeedEvent
     public string? TraceParent { get; init; }
 
     /// <summary>The context of the request that caused it. Empty if that had none, or if no request caused it.</summary>
+    /// <remarks>Only .NET readers get it. Webhooks and readers over HTTP do not.</remarks>
     public ActorsContext Context
     {
         get => OwnContext ?? ActorsContext.Empty;

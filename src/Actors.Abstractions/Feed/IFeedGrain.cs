@@ -19,6 +19,7 @@ public sealed record ReadFeed
     /// Where to start: after the event or batch with this cursor; with the events since a time such as "2026-01-31T12:00:00Z"; or with the last N
     /// events of each database, 1 to 10,000, written as "-N". "" starts at the first event that is kept, null at the next one.
     /// </summary>
+    /// <remarks>The last N events are counted before the kind, the prefix and the types filter them, so you can get fewer.</remarks>
     [Id(0)]
     public string? After { get; init; }
 

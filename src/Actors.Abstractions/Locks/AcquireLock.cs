@@ -8,8 +8,12 @@ namespace Actors.Locks;
 
 /// <summary>
 /// Acquires a lock, or polls for it. Commands with the same <see cref="RequestId"/> are one request: while its lease lives, a repeat
-/// renews the lease and returns it again. After the lease has ended, a repeat is refused and never granted a second time.
+/// renews the lease and returns it again. After the lease has ended, a repeat is refused while the lock remembers the request.
 /// </summary>
+/// <remarks>
+/// A lock remembers an ended request for up to ten minutes, and only the last four after a failover. A forgotten request can be granted
+/// again, so use a new id for each acquisition.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.AcquireLock")]
 public sealed record AcquireLock
 {

@@ -39,6 +39,7 @@ public sealed record LockDescription
     public ImmutableArray<LockWaiter> Waiters { get; init; } = [];
 
     /// <summary>The last leases that have ended, latest first; empty unless requested.</summary>
+    /// <remarks>A lock shows up to 64 leases. Only the last four survive a failover.</remarks>
     [Id(8)]
     public ImmutableArray<LockHistoryEntry> History { get; init; } = [];
 
@@ -54,6 +55,9 @@ public sealed record LockDescription
     /// Since when a transaction in the database has blocked the next change of the lock, for example one that called
     /// <c>actors.check_fence</c>. The description then shows the lock before that change. Null if nothing blocks it, and in lists.
     /// </summary>
+    /// <remarks>
+    /// Renewals are blocked too, so a transaction that outlasts the TTL loses the lease, unless the lease belongs to a session.
+    /// </remarks>
     [Id(11)]
     public DateTimeOffset? BlockedSince { get; init; }
 

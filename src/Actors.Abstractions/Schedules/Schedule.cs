@@ -24,6 +24,10 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     /// A cron expression: minute, hour, day of the month, month and day of the week, optionally after the second. Or a macro such as
     /// "@daily". Expressions of other schedulers are stored in this spelling; see <see cref="Dialect"/>. Default: null.
     /// </summary>
+    /// <remarks>
+    /// When clocks go back, an expression with <c>*</c>, a range or a step in its second, minute or hour runs in both of the repeated
+    /// hours. A fixed time runs only in the first.
+    /// </remarks>
     [Id(1)]
     public string? Cron { get; init; }
 
@@ -50,6 +54,9 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     public CronDialect? Dialect { get; init; }
 
     /// <summary>No occurrence is earlier. An interval has its first one here. Cut to whole seconds. Default: null.</summary>
+    /// <remarks>
+    /// Occurrences from before the schedule was set do not run. For a single run, give an interval the same start and end.
+    /// </remarks>
     [Id(6)]
     public DateTimeOffset? StartsAt { get; init; }
 
@@ -60,6 +67,7 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     /// <summary>
     /// Tags to find and purge the schedule by, at most 15 with 1 to 100 characters each. Its jobs and sagas get them too. Default: none.
     /// </summary>
+    /// <remarks>Those jobs and sagas also get the tag <c>schedule:{name}</c>.</remarks>
     public ImmutableArray<string> Tags
     {
         get => _tags?.Values ?? [];
@@ -70,6 +78,10 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     /// Whether the last 100 occurrences that could not run in time are made up, oldest first. An occurrence then waits for the last run
     /// instead of being skipped. Default: false, only the latest runs.
     /// </summary>
+    /// <remarks>
+    /// If more than 10,000 occurrences were missed, only the latest runs. If you pause the schedule or change its times, the occurrences
+    /// that are still due count as missed.
+    /// </remarks>
     [Id(9)]
     public bool CatchUp { get; init; }
 }

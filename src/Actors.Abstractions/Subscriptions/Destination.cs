@@ -8,10 +8,18 @@ namespace Actors.Subscriptions;
 public sealed record Destination
 {
     /// <summary>The address to which each event is posted, such as "https://example.com/events".</summary>
+    /// <remarks>
+    /// The header <c>Idempotency-Key</c> has the id of the event, or a hash for a batch of several events. After five outages or timeouts
+    /// in a row, each silo sends one retry every 10 s until the webhook responds. New events are still sent.
+    /// </remarks>
     [Id(0)]
     public string? Webhook { get; init; }
 
     /// <summary>The command that each event becomes.</summary>
+    /// <remarks>
+    /// Members of the event that the command does not declare are ignored. But if an object has such a member and also lacks a declared
+    /// member, it looks renamed, and the attempt fails.
+    /// </remarks>
     [Id(1)]
     public CommandDestination? Command { get; init; }
 
@@ -31,6 +39,10 @@ public sealed record Destination
     public bool IsPulled { get; init; }
 
     /// <summary>The definition of the saga that each event starts. The event's key is the saga's id, and its data the input.</summary>
+    /// <remarks>
+    /// A second event with the same key fails. If a caller, a handler or a schedule has already started the saga with the same input, the
+    /// subscription emits <c>event-refused</c>, and continues.
+    /// </remarks>
     [Id(5)]
     public string? Saga { get; init; }
 

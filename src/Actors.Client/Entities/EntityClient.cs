@@ -136,6 +136,10 @@ public sealed class EntityClient
     /// Executes up to 10,000 commands, and returns an outcome for each, in the same order. They are no transaction. The commands of one
     /// entity are executed in order.
     /// </summary>
+    /// <remarks>
+    /// A command is not attempted if the batch has already run for 30 s, or for three times a <c>CallTimeout</c> that you have set. Send
+    /// only the unfinished commands again, because a repeat of the whole batch may never finish.
+    /// </remarks>
     /// <param name="commands">The commands.</param>
     /// <param name="cancellationToken">Stops the batch. Any of its commands may have been executed.</param>
     /// <exception cref="ActorsException">There are too many items. Nothing was executed.</exception>
@@ -183,6 +187,7 @@ public sealed class EntityClient
     }
 
     /// <summary>Counts the entities that match. The request's cursor and limit are ignored.</summary>
+    /// <remarks>The count can include entities that have expired within the last second.</remarks>
     /// <exception cref="ActorsException">The entity type is unknown, or the request is invalid.</exception>
     public Task<long> CountAsync(ListEntities request, CancellationToken cancellationToken = default)
         => _calls.CountAsync(attempt => Index().CountAsync(request, attempt), cancellationToken);

@@ -38,6 +38,10 @@ public sealed class EntityQuery<TState>
     }
 
     /// <summary>Sorts by a member, nulls first. It replaces an earlier order.</summary>
+    /// <remarks>
+    /// Ties are sorted by the later members of the index, and then by id. Texts sort by their first 128 bytes of UTF-8, enums by their
+    /// numbers, and times by their instants. A <see cref="DateTime"/> of unspecified kind counts as UTC.
+    /// </remarks>
     /// <exception cref="ArgumentException">The expression is not a member.</exception>
     public EntityQuery<TState> OrderBy<TValue>(Expression<Func<TState, TValue>> member) => Sort(member, "asc");
 

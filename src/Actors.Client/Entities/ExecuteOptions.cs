@@ -28,6 +28,10 @@ public sealed record ExecuteOptions
     /// The fencing token of the caller, such as that of a lock. The entity refuses it as <see cref="ActorsErrorCode.StaleFencingToken"/> if
     /// it has already received a higher token of the same name. Default: null, no check.
     /// </summary>
+    /// <remarks>
+    /// An entity keeps the tokens of up to 8 names, and for 7 days after its deletion. It also keeps the token of a command that only
+    /// reads, or that its handler refuses. An earlier holder can still write until the entity has seen the new token.
+    /// </remarks>
     public Fence? Fence { get; init; }
 
     /// <inheritdoc cref="CommandCall.Batch"/>

@@ -15,5 +15,6 @@ public sealed record ReadOptions
     /// The result contains every change that was acknowledged at least this long before the read began. No copy is kept longer than
     /// 5 minutes. Default: null, which means 1 s with a <see cref="MinVersion"/>, and 0 without one.
     /// </summary>
+    /// <remarks>Until the copy is too old, a read can return an entity that was deleted or purged.</remarks>
     public TimeSpan? MaxAge { get; init; }
 }

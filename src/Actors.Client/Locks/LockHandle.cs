@@ -37,6 +37,7 @@ public sealed class LockHandle : IAsyncDisposable
     /// even if the network is down or the machine was asleep, or at once when the service reports that the lease has ended. Not cancelled by a
     /// release, and can be read after it. If an operator breaks the lock, another caller can hold it earlier.
     /// </summary>
+    /// <remarks>After the machine has slept, your work can continue for up to a second before this token is cancelled.</remarks>
     public CancellationToken Lost => _held.Lost;
 
     /// <summary>Cancelled when the lease is revoked: finish the work, and dispose of this handle. After the grace period the lock is lost.</summary>

@@ -35,6 +35,7 @@ public sealed record LockRequest
     public TimeSpan LockDelay { get; init; }
 
     /// <summary>How long the lock may be held before it is revoked. 1 s to 365 days; null for no limit.</summary>
+    /// <remarks>The time is approximate, so leave a margin. The grace period is <c>Actors:Locks:RevokeGrace</c>, 10 s by default.</remarks>
     public TimeSpan? MaxHold { get; init; }
 
     /// <summary>In a deadlock the request with the lowest priority is refused. -1,000 to 1,000. Default: 0.</summary>

@@ -51,6 +51,9 @@ public sealed class RateLimit
     public TimeSpan Period { get; }
 
     /// <summary>Whether requests are allowed while the cluster cannot decide. If false, they are refused. Default: true.</summary>
+    /// <remarks>
+    /// Such requests take no permits, so they come on top of the limit. The same applies to new keys for which a silo has no room.
+    /// </remarks>
     public bool AllowWhenUnavailable { get; init; } = true;
 
     internal static string? FindLimitFault(int limit) => limit is >= 1 and <= RateLimitRules.LimitMax

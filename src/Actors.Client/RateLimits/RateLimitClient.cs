@@ -61,6 +61,11 @@ public sealed class RateLimitClient
     }
 
     /// <summary>Returns a key's bucket for a policy of ASP.NET Core's middleware, or a <see cref="PartitionedRateLimiter"/>.</summary>
+    /// <remarks>
+    /// A refused lease has the metadata <c>RetryAfter</c>, rounded up to whole seconds. To send it as a header, set <c>OnRejected</c> in
+    /// the options of the middleware. If you chain limiters, put this one first, so that no other limiter is asked twice. .NET discards the
+    /// chain of a policy soon after one of its limiters is idle, and the other limiters in it then lose their counts.
+    /// </remarks>
     /// <param name="limit">The limit. A policy can choose a different one for each request.</param>
     /// <param name="key">Whose bucket it is.</param>
     public RateLimitPartition<string> GetPartition(RateLimit limit, string key)

@@ -47,6 +47,10 @@ public sealed class EventContext
     /// <summary>
     /// Sends a command, which is executed once however often the event arrives. For each event, you can send one command of each type to the same target.
     /// </summary>
+    /// <remarks>
+    /// If you act on refusals, await the commands one at a time. If commands run side by side and one refusal escapes, the others are not
+    /// stored, even if you have caught them, so the retry can execute their commands.
+    /// </remarks>
     /// <typeparam name="TTarget">The class that handles the command, such as an entity.</typeparam>
     /// <typeparam name="TReply">The reply.</typeparam>
     /// <param name="id">The target's id.</param>

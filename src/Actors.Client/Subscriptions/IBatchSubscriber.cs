@@ -4,6 +4,9 @@ namespace Actors.Subscriptions;
 /// Handles the events of a subscription in batches, for example to insert them into a table together. Register it with <c>AddSubscriber</c>, and set
 /// <see cref="SubscriberOptions.BatchSize"/> and <see cref="SubscriberOptions.BatchWait"/>.
 /// </summary>
+/// <remarks>
+/// All events of a batch have the same context. So a value that differs for each request, such as its id, keeps batches small.
+/// </remarks>
 public interface IBatchSubscriber : ISubscriber
 {
     /// <summary>

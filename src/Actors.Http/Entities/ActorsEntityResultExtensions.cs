@@ -10,6 +10,7 @@ public static class ActorsEntityResultExtensions
     /// Returns server-sent events for a browser's <c>EventSource</c>: a message now, and one after each change of the entity. The stream
     /// ends when the host stops. It has the headers and heartbeats that proxies need, and counts towards <c>Actors:Http:WaitsMax</c>.
     /// </summary>
+    /// <remarks>Your endpoint checks the caller only when the stream begins. A caller who loses access keeps an open stream.</remarks>
     /// <example>
     /// <code>
     /// app.MapGet("/wallets/{id}/cents", (string id, ActorsClient actors)

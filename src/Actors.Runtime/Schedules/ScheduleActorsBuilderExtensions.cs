@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Orleans.Hosting;
 
 /// <summary>Registers schedules. A silo validates them when it starts, and then creates or replaces them.</summary>
+/// <remarks>If two builds disagree about a schedule, the silo that started last wins. A paused schedule stays paused.</remarks>
 public static class ScheduleActorsBuilderExtensions
 {
     /// <summary>

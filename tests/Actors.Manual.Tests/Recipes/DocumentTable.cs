@@ -4,6 +4,10 @@ using Actors.Subscriptions;
 
 namespace Actors.Manual.Tests.Recipes;
 
+/// <summary>
+/// Fills the table <c>document (id text primary key, version bigint not null, body text)</c>. The table is incomplete during a rebuild.
+/// While the database is down, <see cref="ISql"/> should throw an <see cref="OutageException"/>.
+/// </summary>
 public sealed class DocumentTable(ActorsClient actors, ISql sql, TimeProvider time) : ISubscriber
 {
     private const string Upsert = """

@@ -3,6 +3,10 @@ using Actors.Entities;
 
 namespace Actors.Manual.Tests.Recipes;
 
+/// <summary>
+/// Counts the usage of one customer in one month. For a longer window, first raise RequestRetention, and wait that long, because existing
+/// receipts keep their expiry. Each use stores a receipt, so add up very frequent uses before you report them.
+/// </summary>
 [Entity("meter")]
 public sealed class Meter : Entity<MeterState>, IHandle<Use>, IHandle<Close>
 {

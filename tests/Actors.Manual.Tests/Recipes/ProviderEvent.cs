@@ -4,6 +4,10 @@ using Actors.Entities;
 
 namespace Actors.Manual.Tests.Recipes;
 
+/// <summary>
+/// Remembers one reported change. Keep the entity until after the provider's last retry, or a repeat is booked again. Events of one bill
+/// can reach it in any order. After a restore, ask the provider to send the events since the backup again.
+/// </summary>
 [Entity("provider-event")]
 public sealed class ProviderEvent : Entity<ProviderEventState>, IHandle<Receive>
 {

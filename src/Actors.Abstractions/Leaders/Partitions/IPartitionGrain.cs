@@ -78,6 +78,10 @@ public sealed record MemberHeartbeat
     /// Distinguishes processes that join under the same member id. While one of them is a member, the others are refused with
     /// <see cref="ActorsErrorCode.NotMember"/>. 1 to 128 characters. Null if only one process uses the id.
     /// </summary>
+    /// <remarks>
+    /// Without instances, a process that joins with the id of a live member takes over its partitions at once, while both may still work on
+    /// them.
+    /// </remarks>
     [Id(7)]
     public string? Instance { get; init; }
 }

@@ -8,6 +8,7 @@ using Shop;
 namespace Actors.Tests.Samples.Kafka;
 
 /// <summary>Restocks a product for each message of the topic "deliveries". The key is the SKU, the value is JSON such as {"quantity": 5}.</summary>
+/// <remarks>If an offset is set back by more than RequestRetention, a day by default, the older commands take effect again.</remarks>
 public sealed partial class DeliveriesFromKafka(ActorsClient actors, ConsumerConfig config, ILogger<DeliveriesFromKafka> logger) : BackgroundService
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
