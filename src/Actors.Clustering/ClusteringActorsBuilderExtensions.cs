@@ -7,6 +7,7 @@ namespace Orleans.Hosting;
 public static class ClusteringActorsBuilderExtensions
 {
     /// <summary>Keeps the membership of the cluster in Redis.</summary>
+    /// <remarks>This has no effect inside <c>silo.AddActors</c>, where the silo keeps its own membership provider.</remarks>
     /// <param name="actors">The builder.</param>
     /// <param name="connectionString">A StackExchange.Redis connection string, or a <c>redis://</c> or <c>rediss://</c> URL.</param>
     /// <example>
@@ -21,6 +22,7 @@ public static class ClusteringActorsBuilderExtensions
     });
 
     /// <summary>Keeps the membership of the cluster in PostgreSQL, in the schema <c>actors_membership</c>.</summary>
+    /// <remarks>This has no effect inside <c>silo.AddActors</c>, where the silo keeps its own membership provider.</remarks>
     /// <param name="actors">The builder.</param>
     /// <param name="connectionString">An Npgsql or libpq connection string, or a <c>postgres://</c> URL.</param>
     /// <example>

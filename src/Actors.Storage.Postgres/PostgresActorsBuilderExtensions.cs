@@ -12,6 +12,11 @@ public static class PostgresActorsBuilderExtensions
     /// Keeps state in a PostgreSQL database, which all silos of a cluster share. The schema <c>actors</c> is created in it. To distribute the
     /// state over several databases, call this once for each, in the same order in every silo.
     /// </summary>
+    /// <remarks>
+    /// The connection string can name a Unix socket (<c>Host=/var/run/postgresql</c>), a password file (<c>Passfile</c>), a private
+    /// authority (<c>Root Certificate</c>), or a client certificate (<c>SSL Certificate</c> and <c>SSL Key</c>). For Kerberos, give no
+    /// password. With Npgsql 11, remove <c>Multiplexing</c>.
+    /// </remarks>
     /// <param name="actors">The builder.</param>
     /// <param name="connectionString">An Npgsql or libpq connection string, or a <c>postgres://</c> URL.</param>
     /// <param name="configure">Changes other options.</param>

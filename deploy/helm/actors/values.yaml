@@ -2,6 +2,7 @@
 
 # The Service has the name of the release, and all other names start with it. A dependency adds "-actors" or its alias.
 # nameOverride replaces that ending, and fullnameOverride the whole name.
+# Changing the name replaces all objects, including the certificate authority, and changes the folder of the backups.
 nameOverride: ""
 fullnameOverride: ""
 
@@ -10,7 +11,8 @@ secret: actors
 # More of its keys that all pods get as files in /run/secrets/actors, such as the authority of PostgreSQL's certificate.
 secretFiles: []
 
-# Where the members are listed: Postgres or Redis.
+# Where the members are listed: Postgres or Redis. With Redis, front ends do not get PostgreSQL's password.
+# An upgrade can change neither this nor clusterId: uninstall the release first.
 clustering: Postgres
 # Clusters that share a Redis need different names.
 clusterId: actors
@@ -31,6 +33,7 @@ silo:
 front:
   # The image of deploy/images/client.Dockerfile or your own front end. Without one, the silos serve the API.
   image: ""
+  # Set it to null if an autoscaler decides.
   replicas: 2
   resources:
     requests: {cpu: 500m, memory: 256Mi}
@@ -42,7 +45,8 @@ backup:
   claim: ""
   # In UTC.
   schedule: "0 3 * * *"
-  # How many backups stay in the volume.
+  # How many backups stay in the volume, which needs room for one more.
+  # To back up now in the release "actors": kubectl create job now --from=cronjob/actors-backup
   keep: 7
   resources:
     requests: {cpu: 250m, memory: 256Mi}
@@ -56,11 +60,12 @@ tls:
   frontSecret: ""
 
 networkPolicy:
+  # Turn it off to write your own policies.
   enabled: true
   # The TCP ports that pods can call at any address: PostgreSQL, Redis, webhooks and issuers, and a telemetry collector.
   egressPorts: [5432, 6379, 80, 443, 4317, 4318]
 
-# Needed to accept the tokens of Kubernetes' service accounts.
+# Needed to accept the tokens of Kubernetes' service accounts. Also add the API server's port, often 6443, to egressPorts.
 automountServiceAccountToken: false
 
 # For all pods, as in a pod's specification.

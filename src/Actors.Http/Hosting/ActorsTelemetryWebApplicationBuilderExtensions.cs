@@ -22,6 +22,10 @@ public static class ActorsTelemetryWebApplicationBuilderExtensions
     /// <remarks>
     /// An application that already configures OpenTelemetry does not need this, and cannot use it together with <c>UseOtlpExporter</c>, which the
     /// service defaults of Aspire call. Call <c>AddActorsInstrumentation</c> on its builders of traces and metrics instead.
+    /// <para>
+    /// <c>Logging:OpenTelemetry:LogLevel:Default</c> selects the logs to export. OpenTelemetry drops logs without a warning while the
+    /// collector is unreachable, or when its queue is full. Standard output still has them.
+    /// </para>
     /// </remarks>
     /// <param name="builder">The web application.</param>
     /// <returns>Adds other exporters.</returns>

@@ -7,6 +7,7 @@ internal static class ActorsResourceExtensions
     private const string Gateway = "gateway";
 
     /// <summary>Runs a project that calls <c>AddActorsServer</c> as a single node, with its state in SQLite.</summary>
+    /// <remarks>The node has neither tokens nor TLS. <c>aspire publish</c> and <c>aspire deploy</c> are untested.</remarks>
     /// <param name="builder">The AppHost.</param>
     /// <param name="name">The name of the resource.</param>
     /// <param name="data">The folder of the state, relative to the AppHost.</param>
