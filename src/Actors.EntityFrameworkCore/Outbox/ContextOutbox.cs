@@ -91,7 +91,7 @@ internal sealed class ContextOutbox : IDisposable
         var client = _services.GetService<ActorsClient>() ?? throw new ActorsSetupException(
             $"The outbox of {ContextType.Name} needs ActorsClient. Call builder.AddActorsServer() or builder.AddActorsClient().");
         var sender = new MessageSender(_services.GetRequiredService<GrainCalls>(), client.Sagas, _time);
-        var courier = new OutboxCourier(Table, sender, Instruments, _time, _logger);
+        var courier = new OutboxCourier(Table, sender, _services.GetService<IStorePause>(), Instruments, _time, _logger);
         RunningOutboxes.Add(this);
         return new OutboxRelay(Table, Database, _place, _queue, courier, Instruments, _time, _logger);
     }

@@ -1,19 +1,24 @@
 using System.Diagnostics;
+using Actors.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Delivers the next message of a target, and records the outcome. Several processes may do that at once.</summary>
 internal sealed partial class OutboxCourier(
-    OutboxTable table, MessageSender sender, OutboxInstruments instruments, TimeProvider time, ILogger logger)
+    OutboxTable table, MessageSender sender, IStorePause? pause, OutboxInstruments instruments, TimeProvider time, ILogger logger)
 {
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5));
 
     /// <summary>A saga that does not exist has expired, or has not started yet. After this time, a message to it counts as late.</summary>
     private static readonly TimeSpan WaitForStart = TimeSpan.FromHours(1);
 
+    /// <summary>A paused store may be the trial of a backup. A message that it took would be lost to the real store.</summary>
+    internal bool IsHeld => pause is { IsPaused: true };
+
     internal async Task<Delivery> DeliverNextAsync(string target, CancellationToken cancellationToken)
     {
+        if (IsHeld) return Delivery.NoneDue;
         if (await table.ReadHeadAsync(target, cancellationToken).ConfigureAwait(false) is not { } message) return Delivery.NoneDue;
         if (message.RetryAt is { } retryAt && !DueRange.At(time.GetUtcNow()).Contains(retryAt))
         {

@@ -124,6 +124,9 @@ internal sealed partial class OutboxRelay(
     /// <summary>Returns whether more may be due.</summary>
     private async Task<bool> QueueDueAsync(CancellationToken stopping)
     {
+        // A claim would keep the other processes away from these targets.
+        if (courier.IsHeld) return false;
+
         // New commits go first, but cannot keep the sweep out.
         var began = time.GetTimestamp();
         while (queue.Count >= Workers && time.GetElapsedTime(began) < SweepPeriod)

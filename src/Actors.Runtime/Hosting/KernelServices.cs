@@ -27,6 +27,7 @@ internal static class KernelServices
         silo.Configure<SiloMessagingOptions>(options => options.MaxEnqueuedRequestsHardLimit = EnqueuedRequestsMax);
         silo.AddMetadata();
         silo.AddIncomingGrainCallFilter<ReminderPause>();
+        silo.Services.AddSingleton<IStorePause, SiloPause>();
         ActorsDefaults.AddTo(silo.Services);
         silo.Services.AddRecordStore();
         silo.Services.AddNearPlacement();
