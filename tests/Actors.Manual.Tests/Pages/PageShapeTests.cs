@@ -7,14 +7,17 @@ public sealed partial class PageShapeTests
 {
     private const string EdgeCases = "\n## Edge cases\n";
 
+    // The tests run earlier releases.
+    private static readonly string[] MayNameReleases = ["docs/upgrading", "CHANGELOG.md", "src/Upgrades/", "tests/"];
+
     [Fact]
     public void Only_Upgrading_names_earlier_releases()
     {
         var releases = Directory.GetDirectories(Path.Combine(Repository.Root, "tests", "releases")).Select(Path.GetFileName).ToList();
         Assert.Contains("0.2.0", releases);
 
-        var named = from page in MarkdownPage.Manual
-                    where !page.Name.StartsWith("docs/upgrading", StringComparison.Ordinal)
+        var named = from page in MarkdownPage.All
+                    where !MayNameReleases.Any(start => page.Name.StartsWith(start, StringComparison.Ordinal))
                     from Match version in Version().Matches(page.Prose)
                     where releases.Contains(version.Value)
                     select $"{page.Name}: {version.Value}";
