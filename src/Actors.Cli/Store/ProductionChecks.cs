@@ -95,7 +95,8 @@ internal static class ProductionChecks
         var othersHaveKeys = silos.Exists(silo => silo["hasSecretKeys"]?.GetValue<bool>() is true);
         var advice = othersHaveKeys
             ? "Set Actors:Storage:SecretKeys to the keys of the other silos."
-            : "Create a key with 'openssl rand -base64 32', and set Actors:Storage:SecretKeys:0 to it on every silo.";
+            : "Create a key with 'openssl rand -base64 32', and set Actors:Storage:SecretKeys:0 to it on every silo. "
+                + "Earlier records stay in clear text until they are written again.";
         return Warning($"No key for secrets is set{where}. Values marked [Secret] are stored in clear text.", advice);
     }
 

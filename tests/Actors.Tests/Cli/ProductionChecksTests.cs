@@ -25,7 +25,7 @@ public sealed class ProductionChecksTests
     [InlineData("sqlite", false, 1, "single node.*Actors:Clustering:Provider.*actors store import")]
     [InlineData("postgres", false, 1, "single node.*Actors:Clustering:Provider.*their database.$")]
     [InlineData("postgres", false, 2, "no membership table")]
-    [InlineData("postgres", true, 1, "only one active silo.*Start a second")]
+    [InlineData("postgres", true, 1, "only one active silo.*at least three")]
     public void Silos_without_a_failover_are_a_warning(string storage, bool hasTable, int silos, string pattern)
         => Assert.Matches(pattern, Assert.Single(Warnings(Store([.. Enumerable.Repeat(Ready, silos)], storage, hasTable))));
 
