@@ -11,12 +11,15 @@ internal sealed class ExampleServer(WebApplication app) : IAsyncDisposable
 
     internal IServiceProvider Services => app.Services;
 
-    internal static async Task<ExampleServer> StartAsync(Action<WebApplicationBuilder> register)
+    internal Uri Address => new(app.Urls.First());
+
+    internal static async Task<ExampleServer> StartAsync(Action<WebApplicationBuilder> register, Action<WebApplication>? map = null)
     {
         var builder = WebApplication.CreateBuilder(["--Actors:Http:Urls=http://127.0.0.1:0", "--Actors:Storage:Provider=Memory"]);
         builder.Logging.ClearProviders();
         register(builder);
         var app = builder.Build();
+        map?.Invoke(app);
         await app.StartAsync();
         return new ExampleServer(app);
     }

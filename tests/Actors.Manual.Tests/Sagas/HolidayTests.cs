@@ -35,8 +35,10 @@ public sealed class HolidayTests : IAsyncLifetime
         var cancellationToken = deadline.Token;
 
         SagaHandle saga = await actors.Sagas.StartAsync("h-1", new HolidayInput("Ada"));
-        SagaDescription completed = await saga.ResultAsync(cancellationToken);
+        SagaDescription current = await saga.WaitAsync(TimeSpan.FromSeconds(5));    // Returns at the end, or after this time.
+        SagaDescription completed = await saga.ResultAsync(cancellationToken);      // Waits for the end, however long that takes.
 
+        Assert.Equal("h-1", current.Id);
         Assert.Equal(SagaStatus.Completed, completed.Status);
         Assert.Equal(["book room", "book flight"], _calls);
     }

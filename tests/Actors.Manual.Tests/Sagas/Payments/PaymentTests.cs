@@ -43,6 +43,42 @@ public sealed class PaymentTests
     }
 
     [Fact]
+    public async Task The_endpoint_answers_with_only_the_status_and_the_code()
+    {
+        await using var provider = await TestPaymentProvider.StartAsync();
+        await using var server = await ExampleServer.StartAsync(Register, Map);
+        using var http = new HttpClient { BaseAddress = server.Address };
+        provider.Decline("order-1");
+
+        await Eventually.ReadAsync(OrderAsync, answer => answer == """{"status":"Compensated","code":"card_declined"}""");
+
+        Assert.Equal(new PaymentBooks { Declines = 1 }, provider.BooksOf("order-1"));
+
+        void Register(WebApplicationBuilder builder)
+        {
+            builder.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
+            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga<BuyCredit>());
+            builder.Services.AddScoped<ICredits, Credits>().Configure<PaymentOptions>(options => options.Url = provider.Url);
+        }
+
+        static void Map(WebApplication app)
+        {
+            app.MapPut("/orders/{id}", async (string id, ActorsClient actors) =>
+            {
+                var saga = await actors.Sagas.StartAsync(id, new CreditOrder("ada", Price: 900, Credit: 1000));
+                var current = await saga.WaitAsync(TimeSpan.FromSeconds(5));
+                return new { Status = $"{current.Status}", current.Error?.Code };
+            });
+        }
+
+        async Task<string> OrderAsync()
+        {
+            using var response = await http.PutAsync("/orders/order-1", content: null);
+            return await response.Content.ReadAsStringAsync();
+        }
+    }
+
+    [Fact]
     public async Task A_test_host_charges_once_after_a_lost_response()
     {
         await using var provider = await TestPaymentProvider.StartAsync();
