@@ -124,11 +124,18 @@ internal static class StoreHealth
         }
 
         var age = TimeSpan.FromSeconds(seconds);
-        var text = $"The last backup is {(age.TotalHours < 2 ? $"{age.TotalMinutes:0} minutes" : $"{age.TotalHours:0} hours")} old.";
+        var text = $"The last backup is {Describe(age)} old.";
         return age > BackupAgeMax
             ? new Finding(IsGood: false, text, "Check the job that runs 'actors store backup'.")
             : new Finding(IsGood: true, text, Advice: null);
     }
+
+    private static string Describe(TimeSpan age) => age switch
+    {
+        { TotalMinutes: < 2 } => "less than 2 minutes",
+        { TotalHours: < 2 } => $"{age.TotalMinutes:0} minutes",
+        _ => $"{age.TotalHours:0} hours",
+    };
 
     internal sealed record Finding(bool IsGood, string Text, string? Advice)
     {

@@ -80,7 +80,7 @@ internal sealed class ContextOutbox : IDisposable
         return contextType.BaseType is { } baseType ? Find(services, baseType) : null;
     }
 
-    internal OutboxHealthCheck CreateHealthCheck() => new(Table, _time);
+    internal OutboxHealthCheck CreateHealthCheck() => new(Table, _services.GetService<IStorePause>(), _time);
 
     internal Outbox<TContext> CreateOutbox<TContext>()
         where TContext : DbContext

@@ -1,9 +1,10 @@
+using Actors.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Healthy if no message has failed, and none has waited for long.</summary>
-internal sealed class OutboxHealthCheck(OutboxTable table, TimeProvider time) : IHealthCheck
+internal sealed class OutboxHealthCheck(OutboxTable table, IStorePause? pause, TimeProvider time) : IHealthCheck
 {
     internal const string Unusable = "The table actors_outbox cannot be used, so no messages are delivered. "
         + "If it does not exist, add a migration and apply it. Otherwise check the database.";
@@ -30,6 +31,11 @@ internal sealed class OutboxHealthCheck(OutboxTable table, TimeProvider time) : 
             var failed = $"{census.Failed} of the outbox's messages have failed. "
                 + "The console and 'actors outbox list' say why. Retry or drop them.";
             return new HealthCheckResult(unwell, failed, data: data);
+        }
+
+        if (pause is { IsPaused: true })
+        {
+            return new HealthCheckResult(unwell, "The store is paused. The outbox's messages wait for 'actors store resume'.", data: data);
         }
 
         return age > AgeMax

@@ -6,6 +6,7 @@ using Actors.Tests.Subscriptions;
 using Actors.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Actors.Tests.Restores;
 
@@ -32,6 +33,8 @@ public sealed class PausedOutboxTests
         foreach (var work in node.Host.Services.GetServices<IPendingWork>()) await work.DrainAsync(Cancel);
 
         Assert.Null(await note.DescribeAsync(Cancel));
+        var health = await node.Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancel);
+        Assert.Contains("paused", health.Entries["actors-outbox-Books"].Description, StringComparison.Ordinal);
 
         Assert.Equal(200, (await node.SendAsync(HttpMethod.Post, "store/actions/resume", new { })).Status);
         await Eventually.StepAsync(
