@@ -3,7 +3,6 @@ using Actors.Jobs;
 using Actors.Manual.Tests.Sagas;
 using Actors.Sagas;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Manual.Tests.Pages;

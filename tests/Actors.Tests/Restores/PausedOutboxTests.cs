@@ -1,4 +1,3 @@
-using Actors.Entities;
 using Actors.EntityFrameworkCore;
 using Actors.Hosting;
 using Actors.Tests.EntityFramework;
