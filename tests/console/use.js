@@ -29,7 +29,7 @@ test('A stuck saga is found and retried from the overview, with the keyboard alo
 test('Sagas with the same problem are retried together', async t => {
   const page = await open(t, '/');
   await page.getByText('is stuck at notify-customer').click();
-  await page.getByRole('link', { name: 'Close' }).click();
+  await page.getByRole('link', { name: 'Close', exact: true }).click();
   await page.getByRole('button', { name: /^Retry all \d…$/ }).click();
   await page.getByRole('button', { name: 'Retry all', exact: true }).click();
   await sees(page, '.notification', 'All sagas are retried.');

@@ -15,6 +15,7 @@ internal sealed class UserMachine : IAsyncDisposable
         node=
         start() {
             set -m
+            : >node.log  # The new process empties it too late to hide that an earlier one was ready.
             "$@" >node.log 2>&1 &
             node=$!
             set +mx
