@@ -1,6 +1,7 @@
 using Actors.Sagas.Targets;
 using Actors.Tests.Stories;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry.Trace;
 using Orleans.Configuration;
@@ -14,17 +15,24 @@ namespace Actors.Tests.Stories;
 /// </summary>
 internal sealed class StoryStartup : IHostingStartup
 {
-    internal static void AddTo(IServiceCollection services)
+    internal static void AddTo(IServiceCollection services) => AddTo(services, sendsSlowly: false);
+
+    public void Configure(IWebHostBuilder builder) => builder
+        .ConfigureServices((host, services) => AddTo(services, host.Configuration.GetValue<bool>(StoryJobs.SendsSlowly)))
+        .ConfigureServices(TraceSampledRequests);
+
+    private static void AddTo(IServiceCollection services, bool sendsSlowly)
     {
-        new ActorsBuilder(services).AddEntity<Sender>().AddSaga<ChargeWithOwnKey>();
+        var actors = new ActorsBuilder(services).AddEntity<Sender>().AddSaga<ChargeWithOwnKey>();
+        StoryJobs.AddTo(actors, sendsSlowly);
+        services.AddSingleton<Gates>();
+        services.AddSingleton<IStartupFilter, TenantHeader>();
         services.AddSingleton<IStartupFilter, FakeProvider>();
         services.AddSingleton<SagaTransport, ProviderTransport>();
 
         // On a busy machine, Orleans would give up on a call, and its repeat would be answered with 200 instead of 201.
         services.PostConfigure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromMinutes(1));
     }
-
-    public void Configure(IWebHostBuilder builder) => builder.ConfigureServices(AddTo).ConfigureServices(TraceSampledRequests);
 
     /// <summary>Traces the requests that have a sampled <c>traceparent</c>. Only in the silo program: a listener is global.</summary>
     private static void TraceSampledRequests(IServiceCollection services) => services.AddOpenTelemetry().WithTracing(tracing => tracing

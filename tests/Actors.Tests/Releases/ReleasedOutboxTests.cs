@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Actors.EntityFrameworkCore;
+using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Tests.Compatibility;
 using Actors.Tests.EntityFramework;
@@ -11,32 +12,38 @@ using Microsoft.Extensions.Hosting;
 namespace Actors.Tests.Releases;
 
 /// <summary>
-/// The outbox continues the application database that each release has recorded. The messages name <see cref="Journal"/> and
-/// <see cref="Settle"/>, so those keep their names. Each key has its release, because all tests share one silo.
+/// The outbox continues the application database that each release has recorded. The messages name <see cref="Journal"/>,
+/// <see cref="Settle"/> and <see cref="Memo"/>, so those keep their names. Each key has its release, because all tests share one silo.
 /// </summary>
 [Collection(nameof(SqliteBooks))]
 public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
 {
     private const string FirstWithOutbox = "0.5.0";
+    private const string FirstWithJobs = "0.6.0";
     private const string FileName = "outbox.db.gz";
 
     private readonly TempFolder _folder = new();
 
-    public static TheoryData<string> Releases => Recordings.Since(FirstWithOutbox);
+    public static TheoryData<string> ReleasesWithJobs => Recordings.Since(FirstWithJobs);
 
     private string Database => _folder.Combine("books.db");
 
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task The_pending_and_failed_messages_of_a_release_are_delivered(string release)
+    [Fact]
+    public async Task The_messages_of_the_first_outbox_are_delivered_without_a_migration()
     {
-        await using (var content = new GZipStream(File.OpenRead(Recordings.PathOf(release, FileName)), CompressionMode.Decompress))
-        await using (var file = File.Create(Database))
-        {
-            await content.CopyToAsync(file, Cancel);
-        }
+        await UnpackAsync(FirstWithOutbox);
+        using var instance = app.NewReleasedInstance(UseDatabase);
 
-        await ContinueAsync(release);
+        await ContinueAsync<ReleasedBooks>(instance, FirstWithOutbox);
+    }
+
+    [Theory]
+    [MemberData(nameof(ReleasesWithJobs))]
+    public async Task The_messages_and_jobs_of_a_release_are_delivered(string release)
+    {
+        await UnpackAsync(release);
+
+        await ContinueWithJobsAsync(release);
     }
 
     [Fact]
@@ -54,12 +61,19 @@ public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
             await content.WriteAsync(await File.ReadAllBytesAsync(Database, Cancel), Cancel);
         }
 
-        await ContinueAsync(release);
+        await ContinueWithJobsAsync(release);
     }
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Leaves a signal that has failed because its saga is missing, and four messages that no relay has seen.</summary>
+    private async Task UnpackAsync(string release)
+    {
+        await using var content = new GZipStream(File.OpenRead(Recordings.PathOf(release, FileName)), CompressionMode.Decompress);
+        await using var file = File.Create(Database);
+        await content.CopyToAsync(file, Cancel);
+    }
+
+    /// <summary>Leaves a signal that has failed because its saga is missing, and six messages that no relay has seen.</summary>
     private async Task FillAsync(string release)
     {
         await WithBooksAsync(books => books.Database.EnsureCreatedAsync(Cancel));
@@ -78,14 +92,34 @@ public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
             books.SendCommand($"pending-{release}", new Append("b"));
             books.StartSaga($"pending-{release}", new Claim("recorded"), ["web"]);
             books.SignalSaga<Settle>($"pending-{release}", "approved", new Approval("ada"));
+            books.CancelJob<Memo>($"cancelled-{release}");
+
+            using var tenant = ActorsContext.Set("tenant", "acme");
+            books.Enqueue(new Memo($"{release} of "), new JobOptions { Id = $"pending-{release}", Tags = ["web"] });
         });
     }
 
-    private async Task ContinueAsync(string release)
+    private async Task ContinueWithJobsAsync(string release)
+    {
+        var jobs = app.Host.Client.Jobs;
+        await jobs.EnqueueAsync(new Memo("late"), new JobOptions { Id = $"cancelled-{release}", Delay = TimeSpan.FromDays(300) }, Cancel);
+        using var instance = NewInstance();
+
+        await ContinueAsync<Books>(instance, release);
+
+        var enqueued = await jobs.Get<Memo>($"pending-{release}").DescribeAsync(Cancel);
+        var cancelled = await jobs.Get<Memo>($"cancelled-{release}").DescribeAsync(Cancel);
+        Assert.Equal((JobStatus.Succeeded, "acme"), (enqueued.Status, enqueued.Context["tenant"]));
+        Assert.Equal(["tenant:acme", "web"], enqueued.Tags.Order(StringComparer.Ordinal));
+        Assert.Equal(1, await app.CountLinesAsync($"{release} of acme"));
+        Assert.Equal(JobStatus.Cancelled, cancelled.Status);
+    }
+
+    private async Task ContinueAsync<TContext>(IHost instance, string release)
+        where TContext : DbContext
     {
         await WithBooksAsync(MoveToPresentAsync);
-        using var instance = app.NewReleasedInstance(UseDatabase);
-        var outbox = instance.Services.GetRequiredService<Outbox<ReleasedBooks>>();
+        var outbox = instance.Services.GetRequiredService<Outbox<TContext>>();
 
         var failed = Assert.Single(await outbox.ListFailedAsync(cancellationToken: Cancel));
         Assert.Equal(($"saga/settle/failed-{release}", "approved", "not-found"), (failed.Target, failed.Name, failed.ErrorCode));

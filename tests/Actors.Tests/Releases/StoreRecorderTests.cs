@@ -93,6 +93,7 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
 
         await using var silo = RecordedSilo.Create(databases, _scenario);
         silo.Set(FakeProvider.Fails, "true");
+        silo.Set(StoryJobs.SendsSlowly, "true");
         await silo.StartAsync(TestContext.Current.CancellationToken);
         var player = new StoryPlayer(silo.Http, _scenario.OwnerToken);
         await player.PlayAsync(FillsOf(_scenario.Where(story => !story.FillsLast)));
