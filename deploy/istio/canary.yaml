@@ -37,7 +37,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: client
-          image: actors-client:0.6.0
+          image: actors-client:0.7.0
           ports:
             - {name: http, containerPort: 7400}
           envFrom:

@@ -10,7 +10,7 @@ internal sealed record PreviousRelease(string Commit, string ReportedVersion)
 {
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    internal static PreviousRelease Last { get; } = new("95e9e67ea7921ff2d37ee683e69a7fe599aa26f9", "0.5.0");
+    internal static PreviousRelease Last { get; } = new("f242c16fcbe0b4c0189f6946e597b6562c93d7a4", "0.6.0");
 
     /// <summary>Its silos must not run beside this build, and know no timers or moved slots. Its front ends must still work.</summary>
     internal static PreviousRelease Release020 { get; } = new("d474ea3c344224bd43d2e6a4705cb2087e95579e", "0.1.0");

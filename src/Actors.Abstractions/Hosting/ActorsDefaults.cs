@@ -38,7 +38,7 @@ internal sealed class ActorsDefaults
 
     private sealed class Validator : IValidateOptions<ActorsDefaults>
     {
-        private const string Allowed = $"Use '{Current}' for the defaults of this release, or '{Released}' to keep the earlier ones.";
+        private const string Allowed = $"Use '{Current}' for the newest defaults, or '{Released}' to keep the earlier ones.";
 
         public ValidateOptionsResult Validate(string? name, ActorsDefaults options)
         {

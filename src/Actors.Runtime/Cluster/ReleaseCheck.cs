@@ -17,7 +17,7 @@ internal sealed partial class ReleaseCheck(OtherSilos others, ILogger<ReleaseChe
     private (string Fault, long At)? _logged;
 
     /// <summary>The oldest release that may run beside this one.</summary>
-    internal static Version Previous { get; } = new(0, 5);
+    internal static Version Previous { get; } = new(0, 6);
 
     /// <summary>Whether a release may run beside this one. Its own always may, even if it was packed with a lower version.</summary>
     internal static bool Allows(Version release) => release >= Previous || release == Own;

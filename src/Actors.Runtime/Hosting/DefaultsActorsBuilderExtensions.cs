@@ -11,7 +11,7 @@ public static class DefaultsActorsBuilderExtensions
     /// either, a silo has the defaults of 0.5, with which an outage of a minute makes a saga compensate.
     /// </summary>
     /// <param name="actors">The builder.</param>
-    /// <param name="release">"0.6" for the defaults of this release, or "0.5" for the earlier ones.</param>
+    /// <param name="release">"0.6" for the newest defaults, or "0.5" for the earlier ones. No other release has changed them.</param>
     /// <example>
     /// <code>
     /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga&lt;Transfer&gt;());

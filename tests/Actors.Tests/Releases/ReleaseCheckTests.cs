@@ -31,7 +31,7 @@ public sealed class ReleaseCheckTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("0.4.0.0", "0.4", SiloStatus.Active)]
+    [InlineData("0.5.0.0", "0.5", SiloStatus.Active)]
     [InlineData("0.4.9.0", "0.4", SiloStatus.Joining)]
     [InlineData("0.3.0.0", "0.3", SiloStatus.ShuttingDown)]
     [InlineData(null, "0.2", SiloStatus.Active)]
