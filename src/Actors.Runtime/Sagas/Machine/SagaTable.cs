@@ -62,6 +62,7 @@ internal static class SagaTable
                 Refused => failure.IsUndeclared && !isListed,
                 Transient or Unanswered => step.Retry.SpansDays || !(isListed || step.Retry.DeclaresAttempts),
                 Undecidable => plan.HasSafeDefaults && failure.Code != SagaErrorCodes.InProgressExpired,
+                Invalid when failure.Code == SagaErrorCodes.Deadlock => !plan.HasSafeDefaults,
                 _ => failure.Kind == Invalid,
             };
         }
