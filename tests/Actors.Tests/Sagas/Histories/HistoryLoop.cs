@@ -11,6 +11,7 @@ internal sealed class HistoryLoop : TimeProvider
     // Cancelling a token can queue work and dispose timers from another thread.
     private readonly ConcurrentQueue<Action> _work = [];
     private readonly List<LoopTimer> _timers = [];
+    private readonly int _thread = Environment.CurrentManagedThreadId;
     private DateTimeOffset _now = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
@@ -24,6 +25,10 @@ internal sealed class HistoryLoop : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = new LoopTimer(this, () => callback(state), _now + dueTime);
+
+        // The thread pool sets the timer that drops a method's late result, at no certain step. So a history keeps that result.
+        if (Environment.CurrentManagedThreadId != _thread) return timer;
+
         lock (_timers) _timers.Add(timer);
         return timer;
     }

@@ -11,6 +11,7 @@ internal sealed class HistoryNetwork(int seed, HistoryLoop loop, Transcript tran
     : SagaTransport(grains: null!, participants: null!, loop)
 {
     private readonly List<Message> _messages = [];
+    private SagaLimits? _limits;
 
     /// <summary>In an order that does not depend on which was sent first.</summary>
     internal List<Message> Messages => [.. _messages.OrderBy(message => message.Name, StringComparer.Ordinal)];
@@ -18,9 +19,7 @@ internal sealed class HistoryNetwork(int seed, HistoryLoop loop, Transcript tran
     /// <summary>How many of 100 requests have to wait for a slot.</summary>
     internal int QueuedShare { get; set; } = 35;
 
-    private SagaLimits Limits => field ??= new Slots(this, loop);
-
-    internal override SagaLimits LimitsOf(RecordKey saga) => Limits;
+    internal override SagaLimits LimitsOf(RecordKey saga) => _limits ??= new Slots(this, loop);
 
     internal override double NextJitter() => Draw("jitter") / 100.0;
 
@@ -40,8 +39,12 @@ internal sealed class HistoryNetwork(int seed, HistoryLoop loop, Transcript tran
 
     internal void Remove(Message message) => _messages.RemoveAll(other => ReferenceEquals(other, message));
 
-    /// <summary>The silo has died. Only requests to services are still on their way.</summary>
-    internal void Cut() => _messages.RemoveAll(message => message is not Request { Command.Kind: SagaCommand.HttpKind });
+    /// <summary>The silo has died, and its methods with it. Only requests to services are still on their way.</summary>
+    internal void Cut()
+    {
+        _messages.RemoveAll(message => message is not Request { Command.Kind: SagaCommand.HttpKind });
+        _limits = null;
+    }
 
     /// <summary>Ends one wait for a slot whose token is cancelled. Returns false if there is none.</summary>
     internal bool EndInterruptedWait()

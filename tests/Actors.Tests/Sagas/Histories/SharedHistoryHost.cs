@@ -1,10 +1,18 @@
 namespace Actors.Tests.Sagas.Histories;
 
-public sealed class SharedHistoryHost : IAsyncLifetime
+public abstract class SharedHistoryHost(string defaults) : IAsyncLifetime
 {
     internal HistoryHost Host { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Host = await HistoryHost.StartAsync();
+    public async ValueTask InitializeAsync() => Host = await HistoryHost.StartAsync(defaults);
 
-    public ValueTask DisposeAsync() => Host.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Host.DisposeAsync();
+        GC.SuppressFinalize(this);
+    }
 }
+
+public sealed class CurrentHistoryHost() : SharedHistoryHost("0.6");
+
+public sealed class EarlierHistoryHost() : SharedHistoryHost("0.5");
