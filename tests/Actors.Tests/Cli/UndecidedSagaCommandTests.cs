@@ -40,25 +40,36 @@ public sealed class UndecidedSagaCommandTests(UndecidedSagas sagas) : IClassFixt
     }
 
     [Fact]
-    public async Task Define_and_doctor_show_guesses_and_doctor_advises_no_blind_retry()
+    public async Task Define_warns_of_guesses_with_the_defaults_of_0_5()
     {
-        await sagas.Node.OkAsync("PUT sagas/invoice/guessed", $"{{'input':{{'to':'a'}},'tags':['{SagaRules.GuessedTag}']}}");
+        await using var earlier = new GuardedSagaNode();
+        await earlier.InitializeAsync(actors => actors.UseDefaults("0.5"), _ => { });
 
-        var output = await RunAsync($$$"""
+        var output = await RunAsync(earlier, $$$"""
             echo '{"input":{},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{sagas.Host.Service}}}/pay"}}]}' > pay.json
             actors saga define guessing 1 pay.json >/dev/null; echo "define: $?"
-            actors doctor -o json
             """);
 
         Assert.Matches("actors: .*GuessRefusals.*\ndefine: 0", output);
+    }
+
+    [Fact]
+    public async Task Doctor_shows_guesses_and_advises_no_blind_retry()
+    {
+        await sagas.Node.OkAsync("PUT sagas/invoice/guessed", $"{{'input':{{'to':'a'}},'tags':['{SagaRules.GuessedTag}']}}");
+
+        var output = await RunAsync("actors doctor -o json");
+
         Assert.Matches($"\"warning\".*: 1\\..*actors saga list --tag '?{SagaRules.GuessedTag}", output);
         Assert.Matches("'expired' are stuck.*--not-executed pay", output);
         Assert.DoesNotContain("then: actors saga retry restored", output, StringComparison.Ordinal);
     }
 
-    private async Task<string> RunAsync(string commands)
+    private Task<string> RunAsync(string commands) => RunAsync(sagas.Node, commands);
+
+    private static async Task<string> RunAsync(GuardedSagaNode node, string commands)
     {
         using var script = new Script();
-        return await script.RunAsync(sagas.Node.Host.Http.BaseAddress!, $"export ACTORS_TOKEN={GuardedNode.Owner}\n{commands}");
+        return await script.RunAsync(node.Host.Http.BaseAddress!, $"export ACTORS_TOKEN={GuardedNode.Owner}\n{commands}");
     }
 }

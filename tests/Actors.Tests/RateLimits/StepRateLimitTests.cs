@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Actors.Testing;
+using Actors.Tests.Sagas;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -65,7 +66,7 @@ public sealed class StepRateLimitTests(StepRateLimitTests.Node node) : IClassFix
     [InlineData(typeof(Twice), "The step 'ask' already has the rate limit 'one'.")]
     public void A_wrong_limit_is_a_fault_at_the_start(Type saga, string expected)
     {
-        var registry = new SagaRegistry([new(typeof(Survey)), new(saga)]);
+        var registry = SuiteSagas.Register(typeof(Survey), saga);
 
         Assert.Contains(expected, Assert.Single(registry.Faults), StringComparison.Ordinal);
     }

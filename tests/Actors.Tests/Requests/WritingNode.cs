@@ -3,6 +3,7 @@ using Actors.Jobs;
 using Actors.Requests;
 using Actors.Tests.Sagas;
 using Actors.Tests.Security;
+using Actors.Tests.Support;
 using Actors.Tests.Timers;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -28,7 +29,7 @@ public sealed class WritingNode : IAsyncLifetime
            let headers = endpoint.Metadata.OfType<ParameterDescription>().Select(parameter => parameter.Name).ToList()
            select new WritingRoute(name, method, endpoint.RoutePattern.RawText!["/v1/".Length..].TrimEnd('/'), headers);
 
-    internal string? Defaults { get; init; }
+    internal string Defaults { get; init; } = SuiteHosts.Defaults;
 
     public async ValueTask InitializeAsync()
     {

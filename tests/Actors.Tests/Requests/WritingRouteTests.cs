@@ -111,17 +111,14 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
     }
 
     [Fact]
-    [SecondTier]
     public async Task Each_write_that_cannot_store_a_fencing_token_refuses_it()
     {
         const string Header = "Actors-Fencing-Token";
-        await using var safe = new WritingNode { Defaults = "0.6" };
-        await safe.InitializeAsync();
         List<string> ignoring = [];
 
-        foreach (var route in safe.Routes.Where(route => route.Name != "ReadBatch" && !route.Parameters.Contains(Header)))
+        foreach (var route in node.Routes.Where(route => route.Name != "ReadBatch" && !route.Parameters.Contains(Header)))
         {
-            var (status, problem) = await safe.SendAsync($"{route.Method} {route.PathOf("a")}", body: null, $"{Header}: 1;lock=\"a\"");
+            var (status, problem) = await node.SendAsync($"{route.Method} {route.PathOf("a")}", body: null, $"{Header}: 1;lock=\"a\"");
             if (status != 400 || !$"{problem!["detail"]}".Contains($"'{Header}'", StringComparison.Ordinal)) ignoring.Add(route.Name);
         }
 
@@ -129,22 +126,25 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
     }
 
     [Fact]
+    [SecondTier]
     public async Task With_the_earlier_defaults_only_a_superseded_token_is_refused()
     {
+        await using var earlier = new WritingNode { Defaults = "0.5" };
+        await earlier.InitializeAsync();
         var name = NewName();
-        var first = await node.OkAsync($"POST locks/{name}/leases", WritingNode.Lease);
-        await node.OkAsync($"DELETE locks/{name}/leases/{first["leaseId"]}");
-        var second = await node.OkAsync($"POST locks/{name}/leases", WritingNode.Lease);
+        var first = await earlier.OkAsync($"POST locks/{name}/leases", WritingNode.Lease);
+        await earlier.OkAsync($"DELETE locks/{name}/leases/{first["leaseId"]}");
+        var second = await earlier.OkAsync($"POST locks/{name}/leases", WritingNode.Lease);
         var (stale, current) = (Fence(first["fencingToken"], name), Fence(second["fencingToken"], name));
 
-        Assert.Equal(412, (await node.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", stale)).Status);
-        Assert.Equal(201, (await node.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", current)).Status);
-        Assert.Equal(412, (await node.SendAsync($"POST sagas/wait/{name}/signals/paid", "{'payload':{}}", stale)).Status);
-        Assert.Equal(200, (await node.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", Fence(1, "a-role"))).Status);
+        Assert.Equal(412, (await earlier.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", stale)).Status);
+        Assert.Equal(201, (await earlier.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", current)).Status);
+        Assert.Equal(412, (await earlier.SendAsync($"POST sagas/wait/{name}/signals/paid", "{'payload':{}}", stale)).Status);
+        Assert.Equal(200, (await earlier.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", Fence(1, "a-role"))).Status);
 
         // A client that sends its last token with each request can still get the next one.
-        Assert.Equal(204, (await node.SendAsync($"DELETE locks/{name}/leases/{second["leaseId"]}", body: null, stale)).Status);
-        Assert.Equal(412, (await node.SendAsync($"PUT sagas/wait/{name}-2", "{'input':{}}", stale)).Status);
+        Assert.Equal(204, (await earlier.SendAsync($"DELETE locks/{name}/leases/{second["leaseId"]}", body: null, stale)).Status);
+        Assert.Equal(412, (await earlier.SendAsync($"PUT sagas/wait/{name}-2", "{'input':{}}", stale)).Status);
 
         static string Fence(object? token, string name) => $"Actors-Fencing-Token: {token};lock=\"{name}\"";
     }

@@ -35,7 +35,7 @@ public sealed class ClusterSetupTests(ClusterSetupTests.Node node) : IClassFixtu
     {
         await using var cluster = await SiloCluster.StartAsync(2, (index, actors) =>
         {
-            if (index == 0) actors.UseDefaults("0.6");
+            if (index == 0) actors.UseDefaults("0.5");
         });
         var grain = cluster.Grains.GetGrain<IStoreGrain>("0");
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Actors.Entities;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using Shop;
@@ -33,6 +34,7 @@ internal sealed class SiloCluster : IAsyncDisposable
         builder.Options.UseDistributedGrainDirectory = true;
         builder.AddActors(actors =>
         {
+            actors.UseDefaults(SuiteHosts.Defaults);
             if (configure is null) actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly);
             else configure(Interlocked.Increment(ref silosMade) - 1, actors);
         });

@@ -277,7 +277,7 @@ public sealed class HoldTests(FamilyHost host) : IClassFixture<FamilyHost>
         var request = new LockRequest { Mode = LockMode.Semaphore, Permits = 2 };
         await using var job = await Locks.AcquireAsync(_stove, request: request, cancellationToken: Cancel);
 
-        Assert.Equal((SagaStatus.Compensated, "lock-mode-conflict"), await EndAsync(await StartAsync()));
+        Assert.Equal((SagaStatus.Stuck, "lock-mode-conflict"), await EndAsync(await StartAsync()));
     }
 
     [Fact]

@@ -6,8 +6,8 @@ using static Actors.Tests.Sagas.Till;
 namespace Actors.Tests.Sagas;
 
 /// <summary>With the defaults of 0.6, the attempts of a method take turns, and its token tells it when to stop.</summary>
-[Collection(nameof(SafeHost))]
-public sealed class MethodAttemptTests(SafeHost host)
+[Collection(nameof(ScriptedHost))]
+public sealed class MethodAttemptTests(ScriptedHost host)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(11);
 

@@ -5,8 +5,8 @@ using static Actors.Tests.Sagas.Till;
 namespace Actors.Tests.Sagas;
 
 /// <summary>With the defaults of 0.6, only a refusal, a cancellation, a deadline or declared attempts make a saga compensate.</summary>
-[Collection(nameof(SafeHost))]
-public sealed class OutageTests(SafeHost host)
+[Collection(nameof(ScriptedHost))]
+public sealed class OutageTests(ScriptedHost host)
 {
     private const string Undo = "'undo':{'url':'SERVICE/refund'},'timeoutSeconds':60";
 

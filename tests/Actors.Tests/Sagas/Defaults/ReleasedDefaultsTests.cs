@@ -10,8 +10,8 @@ using static Actors.Tests.Sagas.Till;
 namespace Actors.Tests.Sagas;
 
 /// <summary>A program that selects no defaults keeps the released ones, and its log names the new ones.</summary>
-[Collection(nameof(ScriptedHost))]
-public sealed class ReleasedDefaultsTests(ScriptedHost host)
+[Collection(nameof(EarlierHost))]
+public sealed class ReleasedDefaultsTests(EarlierHost host)
 {
     [Fact]
     public async Task An_outage_makes_a_saga_compensate()

@@ -5,7 +5,7 @@ using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>With any defaults, an operator's repair cannot make things worse.</summary>
+/// <summary>An operator's repair cannot make things worse.</summary>
 [Collection(nameof(ScriptedHost))]
 public sealed class SafeRepairTests(ScriptedHost host)
 {
@@ -86,21 +86,6 @@ public sealed class SafeRepairTests(ScriptedHost host)
         }
 
         Assert.Equal(["/pay"], till.Paths);
-    }
-
-    [Fact]
-    public async Task The_repeat_of_an_old_doubt_is_logged()
-    {
-        await using var till = await OpenAsync(host, Pivot);
-        till.Answer((504, ""));
-        var saga = await till.StartAsync("old-doubt");
-        await EndAsync(saga);
-        await host.Node.AdvanceAsync(TimeSpan.FromDays(2));
-
-        await ActAsync(saga, SagaVerb.Retry);
-
-        Assert.Equal(SagaStatus.Completed, (await EndAsync(saga)).Status);
-        Assert.Contains("old-doubt", Assert.Single(host.Warnings.With("may have forgotten")), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -8,14 +8,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>A node whose sagas call methods that each test scripts. It selects no defaults.</summary>
+/// <summary>A node whose sagas call methods that each test scripts.</summary>
 public class ScriptedHost : MoneyHost
 {
     internal WarningLog Warnings { get; } = new();
 
     internal Script Methods => Node.Services.GetRequiredService<Script>();
 
-    private protected override (string Name, string Value) Option => ("TakeOversMax", "10");
+    private protected override (string Name, string Value)[] Options => [("Actors:Sagas:TakeOversMax", "10")];
 
     private protected override void Configure(ActorsBuilder actors)
     {
@@ -201,14 +201,14 @@ public class ScriptedHost : MoneyHost
     }
 }
 
-/// <summary>A node with the defaults of 0.6.</summary>
-public sealed class SafeHost : ScriptedHost
+/// <summary>A node that selects no defaults, and so has those of 0.5.</summary>
+public sealed class EarlierHost : ScriptedHost
 {
-    private protected override void Configure(ActorsBuilder actors) => base.Configure(actors.UseDefaults("0.6"));
+    private protected override (string Name, string Value)[] Options => [.. base.Options, ("Actors:Defaults", "")];
 }
 
-[CollectionDefinition(nameof(SafeHost))]
-public sealed class SafeHostUsers : ICollectionFixture<SafeHost>;
+[CollectionDefinition(nameof(EarlierHost))]
+public sealed class EarlierHostUsers : ICollectionFixture<EarlierHost>;
 
 [CollectionDefinition(nameof(ScriptedHost))]
 public sealed class ScriptedHostUsers : ICollectionFixture<ScriptedHost>;

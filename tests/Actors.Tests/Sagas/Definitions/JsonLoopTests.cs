@@ -74,12 +74,12 @@ public sealed class JsonLoopTests : IClassFixture<GuardedSagaNode>
     }
 
     [Fact]
-    public async Task A_result_that_is_no_array_compensates()
+    public async Task A_result_that_is_no_array_makes_the_saga_stuck()
     {
         const string Get = "{'name':'get','class':'query','do':{'url':'SERVICE/get','body':{'lines':'none'}}},";
         await StartAsync("no-array", Get + Hold.Replace("input.lines", "results.get.lines", StringComparison.Ordinal), "[]");
 
-        await _node.ReachesAsync("no-array", "compensated");
+        await _node.ReachesAsync("no-array", "stuck", "hold");
 
         Assert.Equal("invalid-items", (string?)(await _node.OkAsync("GET sagas/no-array/1"))["error"]!["code"]);
     }

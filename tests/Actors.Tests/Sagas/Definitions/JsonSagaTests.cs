@@ -130,8 +130,8 @@ public sealed class JsonSagaTests(JsonSagaTests.Node node) : IClassFixture<JsonS
     public async Task A_command_that_its_entity_cannot_read_fails_and_does_not_wait_for_another_build()
     {
         await DefineAsync(Hold + ",{'name':'a','class':'pivot','do':{'entity':'counter','id':'a','command':'add','body':{'amount':'{{id}}'}}}");
-        var saga = await EndAsync(await StartAsync());
-        Assert.Equal((SagaStatus.Compensated, "invalid-command"), (saga.Status, saga.Error?.Code));
+        var saga = await ServiceSaga.RestAsync(await StartAsync());
+        Assert.Equal((SagaStatus.Stuck, "invalid-command"), (saga.Status, saga.Error?.Code));
     }
 
     [Fact]
@@ -187,7 +187,7 @@ public sealed class JsonSagaTests(JsonSagaTests.Node node) : IClassFixture<JsonS
     public async Task Only_a_refusal_by_the_service_itself_resolves_a_pivot_in_doubt(int status, SagaStatus expected)
     {
         _service.Answer = (request, http) => Receiver.StatusAsync(http, request.Path != "/pay" ? 200 : Paths.Count() == 2 ? 500 : status);
-        await DefineAsync(Hold + ",{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay'},'timeoutSeconds':60}");
+        await DefineAsync(Hold + ",{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay','refusedStatuses':[422]},'timeoutSeconds':60}");
         var saga = await StartAsync();
         await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Status == expected);
         Assert.Equal(expected == SagaStatus.Stuck ? 202 : 409, (await SendAsync(HttpMethod.Post, $"sagas/{_name}/1/actions/compensate")).Status);

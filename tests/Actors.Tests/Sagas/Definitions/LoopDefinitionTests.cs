@@ -33,7 +33,7 @@ public sealed class LoopDefinitionTests
     [Fact]
     public void Items_that_JSON_would_lose_keep_the_silo_from_starting()
     {
-        var fault = Assert.Single(new SagaRegistry([new SagaDefinitionType(typeof(WithTuples))]).Faults);
+        var fault = Assert.Single(SuiteSagas.Register(typeof(WithTuples)).Faults);
 
         Assert.Contains("has items in the step 'pin' that cannot be stored as JSON", fault, StringComparison.Ordinal);
     }

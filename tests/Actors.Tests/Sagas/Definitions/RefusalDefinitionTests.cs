@@ -48,9 +48,10 @@ public sealed class RefusalDefinitionTests
         => Assert.Contains("'timeout', which is no refusal", Assert.Single(Build(step => step.ContinueOn("timeout")).Faults));
 
     internal static SagaBlueprint Read(string steps) => DefinitionReader.Read(
-        "bill", version: 1, $"{{'input':{{'list':'array?'}},'steps':[{steps}]}}".Replace('\'', '"'), new Dictionary<string, string>());
+        "bill", version: 1, $"{{'input':{{'list':'array?'}},'steps':[{steps}]}}".Replace('\'', '"'), new Dictionary<string, string>())
+        .WithSuiteDefaults();
 
     private static SagaBlueprint Build(Action<SagaStepBuilder<Order>> more) => new SagaBuilder<Order>()
         .Pivot("pay", step => more(step.Do(_ => HttpCommand.Post("https://a.example/"))))
-        .ToBlueprint(new SagaAttribute("bill"));
+        .ToBlueprint(new SagaAttribute("bill")).WithSuiteDefaults();
 }

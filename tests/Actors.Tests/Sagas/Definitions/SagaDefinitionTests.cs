@@ -49,7 +49,7 @@ public sealed class SagaDefinitionTests
     [Fact]
     public void The_registry_tells_the_faults_of_all_definitions()
     {
-        var registry = new SagaRegistry([new(typeof(TripSaga)), new(typeof(TwinSaga)), new(typeof(TargetlessSaga)), new(typeof(NamelessSaga))]);
+        var registry = SuiteSagas.Register(typeof(TripSaga), typeof(TwinSaga), typeof(TargetlessSaga), typeof(NamelessSaga));
         Assert.Contains(registry.Faults, fault => fault.Contains("TwinSaga is version 2 of 'trip', and so is Actors.Tests.Sagas.TripSaga", StringComparison.Ordinal));
         Assert.Contains(registry.Faults, fault => fault.EndsWith("has no [Saga] attribute. Put one on the class, such as [Saga(\"place-order\")].", StringComparison.Ordinal));
         Assert.Contains(registry.Faults, fault => fault.Contains("TargetlessSaga", StringComparison.Ordinal) && fault.Contains("'Nowhere' has no [Entity] attribute", StringComparison.Ordinal));
@@ -58,7 +58,7 @@ public sealed class SagaDefinitionTests
     [Fact]
     public void An_input_that_JSON_cannot_keep_whole_is_a_fault_of_its_definition()
     {
-        var fault = Assert.Single(new SagaRegistry([new(typeof(LossySaga))]).Faults);
+        var fault = Assert.Single(SuiteSagas.Register(typeof(LossySaga)).Faults);
         Assert.Contains("has an input that cannot be stored as JSON: 'Rooms' of LossyInput is a value tuple", fault, StringComparison.Ordinal);
     }
 
@@ -66,7 +66,7 @@ public sealed class SagaDefinitionTests
     [SagaScenario(66)]
     public void A_saga_of_a_version_that_is_gone_or_changed_cannot_be_driven()
     {
-        var registry = new SagaRegistry([new(typeof(TripSaga))]);
+        var registry = SuiteSagas.Register(typeof(TripSaga));
         var state = new SagaState
         {
             Definition = "trip",

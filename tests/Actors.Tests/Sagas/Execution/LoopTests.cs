@@ -227,11 +227,11 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     }
 
     [Fact]
-    public async Task A_list_that_does_not_fit_before_the_pivot_compensates()
+    public async Task A_list_that_does_not_fit_before_the_pivot_makes_the_saga_stuck()
     {
         _hall.List = (_, _) => BadList("large");
 
-        var saga = await ReachesAsync(await host.StartAsync(_hall), SagaStatus.Compensated);
+        var saga = await ReachesAsync(await host.StartAsync(_hall), SagaStatus.Stuck);
 
         Assert.Equal(SagaErrorCodes.TooLarge, saga.Error?.Code);
         Assert.Empty(_hall.Calls);

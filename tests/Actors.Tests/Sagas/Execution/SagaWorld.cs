@@ -18,8 +18,7 @@ internal sealed class SagaWorld(CrashMode mode, int at, TimeProvider? clock = nu
     internal static readonly Order Input = new("acc-1", 7);
 
     // Checking the classes takes longer than a saga, and there are thousands of worlds.
-    private static readonly SagaRegistry Classes = new(
-        new[] { typeof(TripSaga), typeof(HolidaySaga), typeof(SeatsSaga) }.Select(type => new SagaDefinitionType(type)));
+    private static readonly SagaRegistry Classes = SuiteSagas.Register(typeof(TripSaga), typeof(HolidaySaga), typeof(SeatsSaga));
 
     private readonly RecordStore _store = new([new MemoryDatabase(clock ?? TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
     private readonly ConcurrentQueue<CommandCall> _late = [];

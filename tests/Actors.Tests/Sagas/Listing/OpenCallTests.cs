@@ -82,6 +82,8 @@ public sealed class OpenCallTests(DoubtNode host) : IClassFixture<DoubtNode>
             + "'do':{'url':'SERVICE/do/{{item}}'},'undo':{'url':'SERVICE/undo/{{item}}','method':'DELETE'}," + Once + "}";
         await Node.OkAsync("PUT saga-definitions/loop/versions/1", $"{{'input':{{'all':'array'}},'steps':[{Loop}]}}");
         await Node.OkAsync("PUT sagas/loop/1", "{'input':{'all':['x','y']}}");
+        await host.StuckAsync("loop/1");
+        await Node.OkAsync("POST sagas/loop/1/actions/cancel");
 
         var saga = await host.StuckAsync("loop/1");
 

@@ -108,7 +108,11 @@ public sealed class StrandedSagaTests : IAsyncLifetime
     {
         var isDeployed = false;
         var builder = new InProcessTestClusterBuilder(1);
-        builder.AddActors(actors => _ = isDeployed ? actors.AddSaga<Changed>() : actors.AddSaga<Original>());
+        builder.AddActors(actors =>
+        {
+            actors.UseDefaults(SuiteHosts.Defaults);
+            _ = isDeployed ? actors.AddSaga<Changed>() : actors.AddSaga<Original>();
+        });
         builder.ConfigureSilo((_, silo) => _log.AddTo(silo));
         await using var cluster = builder.Build();
         await cluster.DeployAsync(Cancel);

@@ -42,7 +42,7 @@ public sealed class SagaInvariantTests
     [Fact]
     public void The_record_of_a_grain_is_checked_against_its_plan()
     {
-        var registry = new SagaRegistry([new SagaDefinitionType(typeof(TripSaga))]);
+        var registry = SuiteSagas.Register(typeof(TripSaga));
         var trip = TripSaga.Plan;
         var before = Calling(Hold) with { Definition = trip.Definition, DefinitionVersion = trip.Version, PlanHash = trip.Hash };
         var afterPivot = before with { Cursor = trip.Pivot + 1 };

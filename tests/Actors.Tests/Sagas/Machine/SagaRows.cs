@@ -11,8 +11,8 @@ internal static class SagaRows
 
     private static readonly SagaRetry Twice = new() { Attempts = 2 };
 
-    /// <summary>A step that can be undone, the pivot, and a step after it.</summary>
-    internal static SagaPlan Plan { get; } = SagaPlan.Create(
+    /// <summary><see cref="Plan"/> with the defaults of 0.5.</summary>
+    internal static SagaPlan EarlierPlan { get; } = SagaPlan.Create(
         new SagaAttribute("order"),
         deadline: null,
         [
@@ -20,6 +20,9 @@ internal static class SagaRows
             Step("pay", SagaStepClass.Pivot),
             Step("mail", SagaStepClass.Retriable),
         ]);
+
+    /// <summary>A step that can be undone, the pivot, and a step after it.</summary>
+    internal static SagaPlan Plan { get; } = DefaultRetries.MakeSafe(EarlierPlan, shortensOutages: false);
 
     /// <summary>A saga that calls a step, and has done those before it.</summary>
     internal static SagaState Calling(int step) => new()

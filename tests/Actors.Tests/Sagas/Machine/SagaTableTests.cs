@@ -32,8 +32,10 @@ public sealed partial class SagaTableTests
     [InlineData("Transient", LastAttempt, 15)]
     [InlineData("Unanswered", LastAttempt, 15)]
     [InlineData("Refused", 1, 15)]
-    [InlineData("Invalid", 1, 15)]
-    [InlineData("Undecidable", 1, 15)]
+    [InlineData("Deadlock", 1, 15)]
+    [InlineData("Invalid", 1, 10)]
+    [InlineData("Undecidable", 1, 10)]
+    [InlineData("Undeclared", 1, 10)]
     public void A_step_a_member_of_a_group_and_an_item_have_the_same_move(string outcome, int number, int row)
     {
         var attempt = new SagaAttempt(Hold, Undo: false, number, InDoubt: false);
@@ -114,19 +116,35 @@ public sealed partial class SagaTableTests
         Assert.Equal(Drawn[row], Decide(saga, plan, Pay, "Refused"));
     }
 
-    [Fact]
-    public void An_outage_does_not_end_a_retry_of_days()
+    [Theory]
+    [InlineData("0.6", 199, 9)]
+    [InlineData("0.6", 200, 10)]
+    [InlineData("0.5", 59, 9)]
+    [InlineData("0.5", 60, 10)]
+    public void An_outage_does_not_end_a_retry_of_days(string defaults, int number, int row)
     {
-        var plan = Plan.With(Hold, step => step with { Retry = ForDays });
-        var attempt = new SagaAttempt(Hold, Undo: false, SagaRetry.Patient.Attempts, InDoubt: false);
-        Assert.Equal(Drawn[10], SagaTable.Decide(Calling(Hold), plan, attempt, Outcome("Transient")));
+        var plan = (defaults == "0.5" ? EarlierPlan : Plan).With(Hold, step => step with { Retry = ForDays });
+        var attempt = new SagaAttempt(Hold, Undo: false, number, InDoubt: false);
+        Assert.Equal(Drawn[row], SagaTable.Decide(Calling(Hold), plan, attempt, Outcome("Transient")));
     }
+
+    [Theory]
+    [InlineData("Invalid")]
+    [InlineData("Undecidable")]
+    [InlineData("Undeclared")]
+    public void With_the_defaults_of_0_5_a_mishap_makes_a_saga_compensate(string outcome)
+        => Assert.Equal(Drawn[15], Decide(Calling(Hold), EarlierPlan, Hold, outcome));
 
     private static SagaMove Decide(SagaState saga, SagaPlan plan, int step, string outcome)
         => SagaTable.Decide(saga, plan, new SagaAttempt(step, Undo: false, 1, InDoubt: false), Outcome(outcome));
 
-    private static CallOutcome Outcome(string name)
-        => name == "Done" ? new CallOutcome.Done("1") : new CallOutcome.Failed(Enum.Parse<FailureKind>(name), "declined", "No.");
+    private static CallOutcome Outcome(string name) => name switch
+    {
+        "Done" => new CallOutcome.Done("1"),
+        "Deadlock" => new CallOutcome.Failed(FailureKind.Invalid, SagaErrorCodes.Deadlock, "No."),
+        "Undeclared" => new CallOutcome.Failed(FailureKind.Refused, "http-401", "No.") { IsUndeclared = true },
+        _ => new CallOutcome.Failed(Enum.Parse<FailureKind>(name), "declined", "No."),
+    };
 
     private static Dictionary<int, SagaMove> ReadRows(string file, Regex row)
         => row.Matches(File.ReadAllText(Path.Combine(Repository.Root, "src", "Actors.Runtime", "Sagas", file))).ToDictionary(

@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>One node that may call this machine, shared by the tests of a class. It guesses no refusals.</summary>
+/// <summary>One node that may call this machine, shared by the tests of a class.</summary>
 public class MoneyHost : IAsyncLifetime
 {
     internal ActorsTestHost Node { get; private set; } = null!;
@@ -16,14 +16,14 @@ public class MoneyHost : IAsyncLifetime
 
     internal DateTimeOffset Now => Node.Services.GetRequiredService<TimeProvider>().GetUtcNow();
 
-    private protected virtual (string Name, string Value) Option => ("GuessRefusals", "false");
+    private protected virtual (string Name, string Value)[] Options => [];
 
     public async ValueTask InitializeAsync() => Node = await ActorsTestHost.StartAsync(
         actors => Configure(actors.AddSaga<Purchase>().AddSaga<Payout>().AddSaga<Booking>().AddSaga<Tally>()),
         silo =>
         {
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            silo.Configuration[$"Actors:Sagas:{Option.Name}"] = Option.Value;
+            foreach (var (name, value) in Options) silo.Configuration[name] = value;
             silo.Services.AddSingleton<Desk>();
         });
 
@@ -121,8 +121,8 @@ public class MoneyHost : IAsyncLifetime
     }
 }
 
-/// <summary>A node with the default settings.</summary>
+/// <summary>A node with the defaults of 0.5, which guess refusals.</summary>
 public sealed class GuessingHost : MoneyHost
 {
-    private protected override (string Name, string Value) Option => ("GuessRefusals", "true");
+    private protected override (string Name, string Value)[] Options => [("Actors:Defaults", "0.5")];
 }

@@ -83,7 +83,7 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
 
         var saga = await till.StartAsync<MoneyHost.Payout>([.. Enumerable.Range(0, 12).Select(item => $"{item % 11}")]);
 
-        Assert.Equal((SagaStatus.Compensated, SagaErrorCodes.InvalidKey), await EndAsync(saga));
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.InvalidKey), await EndAsync(saga));
         Assert.Empty(till.Paths);
     }
 
@@ -115,8 +115,8 @@ public sealed class SameRequestTests(MoneyHost host) : IClassFixture<MoneyHost>
         await using var till = await OpenAsync(host, $"{Keyed("a", "{{id}}")},{Keyed("b", "{{results.a.id}}")}");
         till.Answer();
 
-        Assert.Equal((SagaStatus.Compensated, SagaErrorCodes.InvalidKey), await EndAsync(await till.StartAsync("c1")));
-        Assert.Equal(["/a", "/refund"], till.Paths);
+        Assert.Equal((SagaStatus.Stuck, SagaErrorCodes.InvalidKey), await EndAsync(await till.StartAsync("c1")));
+        Assert.Equal(["/a"], till.Paths);
     }
 
     [Fact]

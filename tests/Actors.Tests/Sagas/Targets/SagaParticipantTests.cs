@@ -53,7 +53,6 @@ public sealed class SagaParticipantTests(SagaParticipantTests.Node node) : IClas
     [InlineData(409, "", "http-409", false)]
     [InlineData(422, """{"code":"no-rooms","detail":"All rooms are taken."}""", "no-rooms", false)]
     [InlineData(409, """{"code":"under-way"}""", "refused-under-way", false)]
-    [InlineData(302, "", "http-302", false)]
     [InlineData(500, "", "http-500", true)]
     [InlineData(429, "", "http-429", true)]
     [SagaScenario(69)]
@@ -157,11 +156,27 @@ public sealed class SagaParticipantTests(SagaParticipantTests.Node node) : IClas
     }
 
     [Fact]
+    [SagaScenario(69)]
+    public async Task A_redirect_is_not_followed_and_undoes_nothing()
+    {
+        Service.Answer = (request, http) =>
+        {
+            if (request.Path != "/flights") http.Response.Redirect($"{Service.Address}flights");
+            return http.Response.WriteAsync("""{"number":"LH1"}""");
+        };
+
+        var saga = await RunAsync("redirected");
+
+        Assert.Equal((SagaStatus.Stuck, "http-302"), (saga.Status, saga.Error?.Code));
+        Assert.Equal(["/flights", "/hotels/LH1"], Service.Requests.Select(request => request.Path));
+    }
+
+    [Fact]
     [SagaScenario(81)]
     public async Task Silos_call_no_address_that_is_not_allowed()
     {
         var saga = await RunAsync("a-1", $"http://localhost:{Service.Address.Port}");
-        Assert.Equal((SagaStatus.Compensated, "address-not-allowed"), (saga.Status, saga.Error?.Code));
+        Assert.Equal((SagaStatus.Stuck, "address-not-allowed"), (saga.Status, saga.Error?.Code));
         await Assert.ThrowsAsync<ActorsException>(() => RunAsync("a-2", "nowhere"));
     }
 
@@ -169,7 +184,7 @@ public sealed class SagaParticipantTests(SagaParticipantTests.Node node) : IClas
     {
         var input = new Trip(address ?? Service.Address.ToString().TrimEnd('/'), "Ada");
         var saga = await _host.Client.Sagas.StartAsync<BookTrip>(id, input, cancellationToken: TestContext.Current.CancellationToken);
-        return await saga.WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
+        return await ServiceSaga.RestAsync(saga);
     }
 
     public sealed class Node : SharedHost

@@ -8,7 +8,8 @@ public sealed class SagaRequestIdTests(GuardedSagaNode node) : IClassFixture<Gua
 {
     private const string Wait = "{'name':'go','signal':{'total':'number'},'timeoutSeconds':3600}";
     private const string Pay = "{'name':'pay','class':'pivot','do':{'url':'SERVICE/pay'},'timeoutSeconds':60}";
-    private const string Ship = "{'name':'ship','class':'retriable','do':{'url':'SERVICE/ship','body':'{{input}}'},'timeoutSeconds':60}";
+    private const string Ship = "{'name':'ship','class':'retriable','timeoutSeconds':60,"
+        + "'do':{'url':'SERVICE/ship','body':'{{input}}','refusedStatuses':[422]}}";
 
     [Fact]
     [SecondTier]

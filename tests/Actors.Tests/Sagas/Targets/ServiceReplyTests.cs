@@ -149,12 +149,22 @@ public sealed class ServiceReplyTests
     public void Wording_keeps_the_key_of_an_earlier_saga_from_counting_as_refused(int status, string expected)
         => Assert.Equal(expected, Read(Plain, First with { HasStableKey = true }, status, InUse));
 
-    private static ServiceReply ReplyOf(HttpCommand request, HttpAttempt attempt, int status, string body, bool isSafe)
+    [Theory]
+    [InlineData(true, ActorsErrorCode.CommandRefused)]
+    [InlineData(false, ActorsErrorCode.OutcomeUnknown)]
+    public void With_the_defaults_of_0_5_a_setting_turns_the_guess_off(bool guesses, ActorsErrorCode expected)
+    {
+        var reply = ReplyOf(Plain, Repeat, 409, "{'code':'no-rooms'}", isSafe: false, guesses).Read();
+
+        Assert.Equal(expected, Assert.IsType<CommandReply.Refused>(reply).Refusal.Code);
+    }
+
+    private static ServiceReply ReplyOf(HttpCommand request, HttpAttempt attempt, int status, string body, bool isSafe, bool guesses = true)
     {
         using var response = new HttpResponseMessage();
         var reply = new OutboundReply(status, body.Replace('\'', '"')) { Headers = response.Headers };
         var sent = new SagaCommand(SagaCommand.HttpKind, request.Address, request.Method, "") { Http = request, Attempt = attempt };
-        return new ServiceReply(reply, sent, new SagaOptions { HasSafeDefaults = isSafe, GuessRefusals = !isSafe });
+        return new ServiceReply(reply, sent, new SagaOptions { HasSafeDefaults = isSafe, GuessRefusals = guesses && !isSafe });
     }
 
     private static string Read(HttpCommand request, HttpAttempt attempt, int status, string body, bool isSafe = true)

@@ -21,21 +21,9 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
 
     [Theory]
     [InlineData("", "Retry-After: 0", "", SagaStatus.Completed)]
-    [InlineData("{'title':'A request is outstanding for this Idempotency-Key'}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'request-in-progress'}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'key-reused','detail':'It is currently processing.'}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'operation-ongoing'}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'payment-exists','error':{'message':'The request is in progress.'}}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'payment-exists','errors':[{'detail':'Idempotency-Key in use'}]}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'payment-exists','status':'PROCESSING'}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'payment-exists','inProgress':true}", "", "", SagaStatus.Completed)]
-    [InlineData("{'code':'keyboard-sold-out'}", "", "", SagaStatus.Compensated)]
-    [InlineData("{'code':'not-finished'}", "", "", SagaStatus.Stuck)]
-    [InlineData("{'code':'already-paid'}", "", "", SagaStatus.Stuck)]
-    [InlineData("{'code':'no-rooms','idempotencyKey':'1'}", "", "", SagaStatus.Compensated)]
     [InlineData("", "", "", SagaStatus.Stuck)]
-    [InlineData("{'code':'conflict'}", "", "", SagaStatus.Stuck)]
-    [InlineData("{'code':'no-rooms'}", "", "", SagaStatus.Compensated)]
+    [InlineData("{'code':'request-in-progress'}", "", "", SagaStatus.Stuck)]
+    [InlineData("{'code':'no-rooms'}", "", "", SagaStatus.Stuck)]
     [InlineData("{'code':'no-rooms'}", "", ",'refusedCodes':['SOLD_OUT']", SagaStatus.Stuck)]
     [InlineData("{'code':'SOLD_OUT'}", "", ",'refusedCodes':['SOLD_OUT']", SagaStatus.Compensated)]
     [InlineData("", "", ",'refusedStatuses':[409]", SagaStatus.Compensated)]
@@ -150,35 +138,6 @@ public sealed class ServiceStatusTests(ServiceSagaHost host) : IClassFixture<Ser
         saga.Service.Answer = (_, http) => ReplyAsync(http, 500, header: "Retry-After: 86400");
         await UntilAsync(await saga.StartAsync(), found => found.NextAttemptAt is not null || found.Status == SagaStatus.Stuck);
         Assert.Single(saga.Paths);
-    }
-
-    [Theory]
-    [InlineData(200, 1)]
-    [InlineData(422, 0)]
-    public async Task A_step_in_doubt_is_repeated_if_the_host_of_its_undo_has_no_receipt(int status, int undos)
-    {
-        await using var other = await Receiver.StartAsync();
-        await using var saga = await CreateAsync(host, $"{{'name':'a','do':{{'url':'SERVICE'}},'undo':{{'url':'{other.Address}'}},{Quick}}}");
-        saga.Service.Answer = (_, http) => ReplyAsync(http, saga.Paths.Length <= 3 ? 500 : status);
-        other.Answer = (request, http)
-            => request.Headers.ContainsKey("Actors-Other-Host") ? ReplyAsync(http, 424, "{'code':'no-receipt'}") : ReplyAsync(http, 200);
-        Assert.Equal(SagaStatus.Compensated, (await saga.RunAsync()).Status);
-        Assert.Equal(undos, other.Requests.Count(request => !request.Headers.ContainsKey("Actors-In-Doubt")));
-    }
-
-    [Theory]
-    [InlineData(500, 3)]
-    [InlineData(303, 1)]
-    public async Task Another_host_gets_the_undo_of_a_step_in_doubt_without_a_repeat(int status, int steps)
-    {
-        await using var other = await Receiver.StartAsync();
-        await using var saga = await CreateAsync(
-            host, $"{{'name':'a','do':{{'url':'SERVICE'}},'undo':{{'url':'{other.Address}'}},'undoRetry':{{'attempts':1}},{Quick}}}");
-        saga.Service.Answer = (_, http) => ReplyAsync(http, status);
-        Assert.Equal(SagaStatus.Compensated, (await saga.RunAsync()).Status);
-        var undo = Assert.Single(other.Requests);
-        Assert.Equal(("true", "true"), (undo.Headers["Actors-In-Doubt"], undo.Headers["Actors-Other-Host"]));
-        Assert.Equal(steps, saga.Paths.Length);
     }
 
     [Fact]

@@ -37,8 +37,9 @@ public sealed class SharedSignalTests
     [Fact]
     public async Task With_the_defaults_such_a_document_cannot_be_added_but_a_stored_one_is_read()
     {
-        var blueprint = (JsonBlueprint)RefusalDefinitionTests.Read(
-            "{'name':'any','timeoutSeconds':1,'signals':{'a':{},'b':{}}},{'name':'a','signal':{},'timeoutSeconds':1}");
+        const string Document = "{'input':{},'steps':["
+            + "{'name':'any','timeoutSeconds':1,'signals':{'a':{},'b':{}}},{'name':'a','signal':{},'timeoutSeconds':1}]}";
+        var blueprint = DefinitionReader.Read("bill", version: 1, Document.Replace('\'', '"'), new Dictionary<string, string>());
         await blueprint.CheckAsync(targets: null!, caller: null!, Cancel);
         blueprint.UseSafeDefaults(shortensOutages: false);
 

@@ -100,7 +100,7 @@ public sealed class WaitRuleTests
 
         saga.Reply($$"""{"unknown":1,"at":"{{date}}"}""");
 
-        Assert.Equal(code, saga.State.Cause?.Code);
+        Assert.Equal(code, saga.State.LastError?.Code);
     }
 
     [Fact]
@@ -297,7 +297,7 @@ public sealed class WaitRuleTests
     }
 
     private static SagaBlueprint Build(Func<SagaBuilder<Placed>, SagaBuilder<Placed>> steps)
-        => steps(new SagaBuilder<Placed>()).ToBlueprint(new SagaAttribute("rules"));
+        => steps(new SagaBuilder<Placed>()).ToBlueprint(new SagaAttribute("rules")).WithSuiteDefaults();
 
     private sealed record Quote(DateTime At);
 

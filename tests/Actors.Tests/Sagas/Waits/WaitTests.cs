@@ -50,16 +50,16 @@ public sealed class WaitTests(WaitHost node) : IClassFixture<WaitHost>
     }
 
     [Theory]
-    [InlineData("throw", SagaStatus.Compensated, "emit-cooking", "definition-failed")]
-    [InlineData("large", SagaStatus.Compensated, "emit-cooking", "too-large")]
-    [InlineData("null", SagaStatus.Stuck, "emit-served", "definition-failed")]
-    public async Task An_event_that_cannot_be_made_fails_its_step(string does, SagaStatus status, string step, string code)
+    [InlineData("throw", "emit-cooking", "definition-failed")]
+    [InlineData("large", "emit-cooking", "too-large")]
+    [InlineData("null", "emit-served", "definition-failed")]
+    public async Task An_event_that_cannot_be_made_fails_its_step(string does, string step, string code)
     {
         var saga = await StartAsync($"broken-{does}", new MealOrder(Does: does));
         await saga.SignalAsync(Meal.Accepted, new Yes(node.Now), Cancel);
 
         var end = await node.RestAsync(saga);
-        Assert.Equal((status, step, code), (end.Status, end.Error?.Step, end.Error?.Code));
+        Assert.Equal((SagaStatus.Stuck, step, code), (end.Status, end.Error?.Step, end.Error?.Code));
         Assert.Empty(end.Calls);
     }
 
@@ -98,8 +98,8 @@ public sealed class WaitTests(WaitHost node) : IClassFixture<WaitHost>
 
     [Theory]
     [InlineData(-1, SagaStatus.Completed, "time-passed")]
-    [InlineData(-400, SagaStatus.Compensated, "invalid-time")]
-    [InlineData(100_000, SagaStatus.Compensated, "invalid-time")]
+    [InlineData(-400, SagaStatus.Stuck, "invalid-time")]
+    [InlineData(100_000, SagaStatus.Stuck, "invalid-time")]
     public async Task A_date_that_has_passed_is_no_wait_and_an_impossible_one_fails_its_step(int days, SagaStatus status, string code)
     {
         var saga = await StartAsync($"date{days}", new MealOrder());

@@ -49,17 +49,17 @@ public sealed class TypedSagaTests
     [InlineData(typeof(Misspelt), "Misspelt is invalid. The step 'mail' reads 'numbr'")]
     [InlineData(typeof(Stray), "has the input Invoice, which starts another saga: Bill. Let it implement ISagaInput<Stray>.")]
     public void A_silo_does_not_start_with_a_class_whose_sagas_cannot_work(Type saga, string fault)
-        => Assert.Contains(fault, Assert.Single(new SagaRegistry([new SagaDefinitionType(saga)]).Faults), StringComparison.Ordinal);
+        => Assert.Contains(fault, Assert.Single(SuiteSagas.Register(saga).Faults), StringComparison.Ordinal);
 
     [Fact]
     public void Versions_of_a_saga_share_an_input()
-        => Assert.Empty(new SagaRegistry([new SagaDefinitionType(typeof(Bill)), new SagaDefinitionType(typeof(FirstBill))]).Faults);
+        => Assert.Empty(SuiteSagas.Register(typeof(Bill), typeof(FirstBill)).Faults);
 
     [Fact]
     public void The_sample_has_no_finding()
     {
         var classes = typeof(Stock).Assembly.GetTypes().Where(SagaActorsBuilderExtensions.IsDefinition);
-        var registry = new SagaRegistry(classes.Select(type => new SagaDefinitionType(type)));
+        var registry = SuiteSagas.Register(classes);
         Assert.Empty(registry.Faults.Concat(registry.Warnings));
     }
 

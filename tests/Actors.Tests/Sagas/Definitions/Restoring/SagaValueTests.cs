@@ -302,7 +302,7 @@ public sealed class SagaValueTests
     [Fact]
     public void The_result_of_an_operator_gets_no_zeros() => Assert.Equal("{}", BlueprintOf<Returns<Card>>().MarkResult(step: 0, "{}"));
 
-    private static SagaRegistry Register(Type saga) => new([new SagaDefinitionType(saga)]);
+    private static SagaRegistry Register(Type saga) => SuiteSagas.Register(saga);
 
     private static SagaBlueprint BlueprintOf<TSaga>() => Register(typeof(TSaga)).Newest(SagaDefinition.NameOf(typeof(TSaga)))!;
 
