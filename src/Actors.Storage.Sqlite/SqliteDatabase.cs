@@ -29,7 +29,7 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     IStartIndex IStoreDriver.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
 
-    IEntryIndex IStoreDriver.Entries => new SqliteEntryIndex(Open.Lister, Open.Writer, _clock);
+    IEntryIndex IStoreDriver.Entries => new SqliteEntryIndex(Open.Reader, Open.Lister, Open.Writer, _clock);
 
     IDatabaseEraser IStoreDriver.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
 

@@ -65,6 +65,9 @@ internal sealed class StoreListings(IRecordStore store, RecordStore wrapped) : S
     /// <summary>Null for a user's own driver or store.</summary>
     internal StoreEntries? Entries => IsOurs ? Ours.Entries : null;
 
+    /// <summary>False for a user's own driver or store, and while a database has no table of tags.</summary>
+    internal bool CanScanEntries => Entries is { CanScan: true };
+
     internal IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
         => Store.ScanDue(slots, limit, cancellationToken);
 

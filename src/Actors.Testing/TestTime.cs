@@ -1,5 +1,6 @@
 using Actors.Entities;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.RateLimits;
 using Actors.Storage;
 using Actors.Sweeping;
@@ -67,6 +68,7 @@ internal sealed class TestTime : IDisposable
         var pause = advanceDatabase is null ? null : await advanceDatabase(time).ConfigureAwait(false);
         using (pause) MoveClock(node, time);
         var now = Clock.GetUtcNow();
+        await node.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Settling.TimeoutDefault).ConfigureAwait(false);
         await UntilNoneAsync(() => pending.DrainAroundAsync(() => FindDueAsync(store, now))).ConfigureAwait(false);
     }
 

@@ -81,6 +81,12 @@ public sealed record StartSaga
     [Id(5)]
     internal bool IsJob { get; init; }
 
+    /// <summary>
+    /// Whether the job's name and input were made from a .NET type. Its secrets are then marked, so it can be stored without its class.
+    /// </summary>
+    [Id(6)]
+    internal bool IsTyped { get; init; }
+
     [Obsolete("Use SagaRules.TagsMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public const int TagsMax = SagaRules.TagsMax;
 

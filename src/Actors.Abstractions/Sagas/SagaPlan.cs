@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -59,11 +58,10 @@ public sealed record SagaPlan
     [Id(11)]
     internal bool HasSafeDefaults { get; init; }
 
-    /// <summary>Whether it is the plan of a job.</summary>
-    internal bool IsJob => Hash == JobPlan.Hash;
+    internal PlanRules Rules => PlanRules.Of(Hash);
 
     /// <summary>What messages call the sagas of this plan.</summary>
-    internal string Noun => IsJob ? "job" : "saga";
+    internal string Noun => Rules.Noun;
 
     /// <summary>Whether the saga has children, locks, computed times, waits for several signals, failures or events of its own.</summary>
     internal bool Composes => HasComputedDeadline || Steps.Any(step => step.Composes);

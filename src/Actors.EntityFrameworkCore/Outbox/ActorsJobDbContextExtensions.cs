@@ -16,7 +16,7 @@ public static class ActorsJobDbContextExtensions
     /// <param name="options">The id, the time and the tags. A delay counts from this call.</param>
     /// <param name="dropIfEnqueued">Whether the message is dropped if a job has this id and input. Otherwise it is shown as failed.</param>
     /// <returns>The job's id.</returns>
-    /// <exception cref="ActorsException">The job is invalid or too large, or the silo of this process lacks its class.</exception>
+    /// <exception cref="ActorsException">The job is invalid or too large, or this process is a single node without its class.</exception>
     /// <example>
     /// <code>
     /// db.Enqueue(new Letter(user.Email, "Welcome"));
@@ -46,7 +46,7 @@ public static class ActorsJobDbContextExtensions
     /// <param name="context">The context.</param>
     /// <param name="id">The job's id.</param>
     /// <param name="reason">The reason, which is kept with the job. At most 500 characters.</param>
-    /// <exception cref="ActorsException">The id or the reason is invalid, or the silo of this process lacks the job's class.</exception>
+    /// <exception cref="ActorsException">The id or the reason is invalid, or this process is a single node without the class.</exception>
     /// <example>
     /// <code>
     /// db.CancelJob&lt;Reminder&gt;(order.Id);

@@ -39,7 +39,7 @@ internal static class Messages
     internal static JobRequest ReadJob(OutboxMessage message)
     {
         var body = JsonSerializer.Deserialize<JobBody>(message.Body, JsonSerializerOptions.Web)!;
-        return new JobRequest(message.Definition, message.Key, body.Input, body.DueAt, ReadTags(message));
+        return new JobRequest(message.Definition, message.Key, body.Input, body.DueAt, ReadTags(message)) { IsTyped = true };
     }
 
     internal static ImmutableArray<string> ReadTags(OutboxMessage message)

@@ -1,4 +1,5 @@
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;

@@ -1,6 +1,7 @@
 using Actors.Cluster;
 using Actors.Entities;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Leaders;
 using Actors.Locks;
 using Actors.Outbound;
@@ -39,6 +40,7 @@ public static class ActorsSiloBuilderExtensions
         List<ServiceDescriptor> others = [.. silo.Services];
         silo.AddKernel();
         silo.Services.AddEntities();
+        silo.Services.AddJobQueue();
         silo.Services.AddLeaders();
         silo.Services.AddLocks();
         silo.Services.AddOutbound();

@@ -1,6 +1,8 @@
+using Actors.Jobs;
 using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Sagas.Definitions;
 using Actors.Schedules;
 using Actors.Storage;
 using Actors.Subscriptions;
@@ -83,13 +85,28 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         var statuses = new[] { SagaStatus.Running, SagaStatus.Compensating }.Select(status => WireNames.Of(status));
         await foreach (var record in RecordScans.ByKey(_store, query, [.. statuses], after: null, cancellationToken).ConfigureAwait(false))
         {
-            var saga = SagaDescriptions.Of(record.Key.Key, SagaState.Type.Read(record));
+            var state = SagaState.Type.Read(record);
+            var saga = SagaDescriptions.Of(record.Key.Key, state);
             if (saga.NextAttemptAt is { } retry && IsLate(retry)) continue;
-            if (saga.WaitsFor is SagaWaitReason.Child or SagaWaitReason.Lock) continue;
+            if (state.AwaitsNotice()) continue;
+            if (state.Job?.Place is { } place && await IsBlockedAsync(saga.Definition, place, cancellationToken).ConfigureAwait(false)) continue;
             return $"The saga '{saga.Definition}/{saga.Id}' is at the step '{saga.Step}'. {saga.Error?.Detail}".TrimEnd();
         }
 
         return null;
+    }
+
+    /// <summary>Whether a job in the queue lacks its class, or room in its lock. A job that holds that lock is found by itself.</summary>
+    private async Task<bool> IsBlockedAsync(string name, QueuePlace place, CancellationToken cancellationToken)
+    {
+        if (silos.All(silo => silo.GetRequiredService<SagaRegistry>().Jobs.Find(name) is null)) return true;
+        if (place.Lock is null) return false;
+
+        var key = RecordKey.Create(GrainTypes.Lock, place.Lock);
+        if (_records.HoldLeft(_records.EpochOf(key)) > TimeSpan.Zero) return true;
+        if ((await _records.ReadAsync(key, cancellationToken).ConfigureAwait(false)).Record is not { } row) return false;
+        var state = LockState.Type.Read(row);
+        return !LockModes.Fits(LockMode.Semaphore, state.Holders, state.Permits);
     }
 
     private async Task<string?> FindSubscriptionAsync(CancellationToken cancellationToken)

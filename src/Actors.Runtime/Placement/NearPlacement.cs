@@ -15,6 +15,13 @@ namespace Actors.Placement;
 /// </summary>
 internal sealed class NearPlacement : PlacementStrategy;
 
+/// <summary>Knows the grains that only some silos can serve.</summary>
+internal interface IPlacementNeeds
+{
+    /// <summary>Returns the chosen silo, or another one of <paramref name="silos"/> if only that has what the grain needs.</summary>
+    ValueTask<SiloAddress> CorrectAsync(GrainId grain, SiloAddress chosen, SiloAddress[] silos);
+}
+
 internal sealed class NearPlacementDirector(GrainShare share, IOptions<RecordStoreOptions> options, IServiceProvider services)
     : IPlacementDirector
 {
@@ -23,9 +30,17 @@ internal sealed class NearPlacementDirector(GrainShare share, IOptions<RecordSto
     private readonly IPlacementDirector _byHash = services.GetRequiredKeyedService<IPlacementDirector>(typeof(HashBasedPlacement));
     private volatile DatabasePlacement? _byDatabase;
 
-    public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
+    private IPlacementNeeds Needs => field ??= services.GetRequiredService<IPlacementNeeds>();
+
+    public async Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
         var silos = context.GetCompatibleSilos(target);
+        var chosen = await ChooseAsync(target, context, silos).ConfigureAwait(false);
+        return await Needs.CorrectAsync(target.GrainIdentity, chosen, silos).ConfigureAwait(false);
+    }
+
+    private Task<SiloAddress> ChooseAsync(PlacementTarget target, IPlacementContext context, SiloAddress[] silos)
+    {
         var hinted = IPlacementDirector.GetPlacementHint(target.RequestContextData, silos) is not null;
         if (!hinted && ChooseByDatabase(target.GrainIdentity, silos) is { } silo) return Task.FromResult(silo);
         return !hinted && !share.IsOver && context.LocalSiloStatus == SiloStatus.Active && silos.Contains(context.LocalSilo)

@@ -5,6 +5,7 @@ using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Placement;
+using Orleans.Runtime.Placement;
 
 namespace Actors.Records;
 
@@ -110,6 +111,24 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
         _cell?.Signal.Raise();
     }
 
+    /// <summary>Ends the activation, and has the next one made on another silo. Otherwise its observers would bring it back.</summary>
+    private protected void MoveTo(SiloAddress silo)
+    {
+        if (_isLeaving || IsDeactivating) return;
+        _isLeaving = true;
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
+        MigrateOnIdle();
+        RequestContext.Remove(IPlacementDirector.PlacementHintKey);
+        _cell?.Signal.Raise();
+    }
+
+    /// <summary>Ends the activation now, or soon after its last observer has gone.</summary>
+    private protected void LeaveIfUnobserved()
+    {
+        if (_observers == 0 && !IsDeactivating) Leave();
+        else RetireIfSpent();
+    }
+
     /// <summary>
     /// Returns the record when it differs from what an observer has seen, or null after the wait. Waiting does not ask the store. See
     /// Actors.Client/Records/README.md for why observers never go back.
@@ -164,8 +183,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     /// </summary>
     private protected void RetireNow()
     {
-        if (_observers == 0 && !IsDeactivating && RetiresEarly) Leave();
-        else RetireIfSpent();
+        if (RetiresEarly) LeaveIfUnobserved();
     }
 
     // Not at once: Orleans forwards the calls that meet an ending activation, and rejects them after the second time.

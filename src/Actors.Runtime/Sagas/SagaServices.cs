@@ -1,6 +1,7 @@
 using Actors.Erasure;
 using Actors.Feed;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Checks;
 using Actors.Sagas.Definitions;

@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 

@@ -10,7 +10,8 @@ using Actors.Security;
 namespace Actors.Schedules;
 
 /// <summary>Checks what a schedule is to do, and does it. Every call can be repeated.</summary>
-internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas, ILocalTargets local)
+internal sealed class ScheduleTargets(
+    IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas, SagaRegistry registry, JobSilos jobSilos)
 {
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
     internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(
@@ -24,7 +25,12 @@ internal sealed class ScheduleTargets(IGrainFactory grains, ICommandTargets comm
             return (target with { Body = commands.MarkSecrets(type, command, body) }, null);
         }
 
-        if (target.IsJob && local.CheckJob(target.Saga!, name, input: null) is { } unknown) return (target, unknown);
+        if (target.IsJob && registry.Jobs.Find(target.Saga!) is null)
+        {
+            var read = await jobSilos.ReadElsewhereAsync(target.Saga!, ScheduleMachine.IdOf(name, now), target.Body!, cancellationToken);
+            return read is null ? (target, registry.Jobs.RefuseUnknown(target.Saga!)) : (target with { Body = read.Input }, read.Refusal);
+        }
+
         if (await sagas.NewestAsync(target.Saga!, cancellationToken) is not { } saga) return (target, sagas.RefuseUnknown(target.Saga!));
         return ReadInput(saga, name, target, now);
     }

@@ -1,9 +1,10 @@
 using Actors.Commands;
+using Actors.Jobs;
 using Actors.Sagas.Definitions;
 
 namespace Actors.Sends;
 
-internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas) : ILocalTargets
+internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas, JobSilos jobSilos) : ILocalTargets
 {
     public Refusal? CheckSaga(string definition) => sagas.Newest(definition) is null ? sagas.RefuseUnknown(definition) : null;
 
@@ -12,8 +13,10 @@ internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas)
 
     public Refusal? CheckJob(string name, string id, string? input)
     {
-        if (sagas.Newest(name) is not { Plan.IsJob: true } job) return sagas.RefuseUnknownJob(name);
-        return input is null ? null : job.ReadInput(id, input).Refusal;
+        if (sagas.Jobs.Find(name) is { } job) return input is null ? null : job.Blueprint.ReadInput(id, input).Refusal;
+
+        // In a cluster, another silo can have the class, now or later.
+        return jobSilos.IsAlone || sagas.Names.Contains(name) ? sagas.Jobs.RefuseUnknown(name) : null;
     }
 
     public Refusal? CheckSignal(string definition, string name, string payload)

@@ -24,6 +24,9 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         Marked = 3,
     }
 
+    // Scans are short, and must not wait behind long lists.
+    public IEntryScanner? Scanner => tags.IsComplete ? field ??= new PostgresEntryScanner(source) : null;
+
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken) => PostgresPages.ReadAsync(
         source,
         PostgresPages.PlanForValues,

@@ -49,10 +49,10 @@ internal sealed partial class SagaRegistry
         Jobs = new JobClasses(jobs ?? [], Names, _defaults.ShortensOutages);
         Faults = Faults.AddRange(Jobs.Faults);
         _descriptions = new(() => [.. _definitions.Values
-            .Where(entry => !entry.Blueprint.Plan.IsJob)
+            .Where(entry => Names.Contains(entry.Blueprint.Plan.Definition))
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
-        foreach (var job in Jobs.All) _definitions.Add((job.Blueprint.Plan.Definition, job.Blueprint.Plan.Version), job);
+        foreach (var job in Jobs.All) _definitions.Add((job.Name, job.Blueprint.Plan.Version), (job.Class, job.Blueprint));
         var blueprints = _definitions.Values.Concat(_superseded.Values).Select(entry => entry.Blueprint);
         Faults = Faults.AddRange(SharedRateLimits.FindConflicts(blueprints));
         Classes = [.. Plans.Select(entry => new SagaVersion(entry.Plan.Definition, entry.Plan.Version, entry.Plan.Hash))];
@@ -103,8 +103,6 @@ internal sealed partial class SagaRegistry
         Names.IsEmpty
             ? $"Unknown saga definition '{definition}'. Register it with AddSaga, or PUT /v1/saga-definitions/{definition}/versions/1."
             : $"Unknown saga definition '{definition}'. The classes of this silo are: {string.Join(", ", Names)}. Register your own with AddSaga, or PUT /v1/saga-definitions/{definition}/versions/1.");
-
-    internal Refusal RefuseUnknownJob(string name) => Jobs.RefuseUnknown(name);
 
     internal SagaBlueprint? Find(string definition, int version) => _definitions.GetValueOrDefault((definition, version)).Blueprint;
 

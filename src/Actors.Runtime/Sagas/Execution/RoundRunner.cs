@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Targets;
 using Actors.Storage;
@@ -12,6 +13,8 @@ namespace Actors.Sagas;
 internal sealed class RoundRunner(
     RecordKey key, SagaCommitter committer, ISagaHost host, StepSender sender, SagaLog log, LegacyStepReceipts legacyReceipts)
 {
+    private static readonly TimeSpan LockPause = TimeSpan.FromSeconds(1);
+
     private readonly SagaCalls _calls = new(sender, legacyReceipts);
 
     /// <summary>
@@ -63,6 +66,12 @@ internal sealed class RoundRunner(
 
         // The time is from before the claim was sent, so a grant within the timeout always wins.
         var failure = ((ClaimOutcome.NotGranted)outcome).Failure;
+        if (call.Blueprint.Plan.Rules.WaitsInQueue && failure.Kind == FailureKind.Transient)
+        {
+            // The method was not called, so a lock that does not answer uses no attempt.
+            failure = StepFailures.Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, failure.Detail) with { RetryAfter = LockPause };
+        }
+
         var isOver = SagaHolds.EndOfWait(call.State, call.Blueprint.Plan, committer.Image.Epoch) <= call.Now;
         return await FailAllAsync(call, isOver && !failure.Kind.IsFinal() ? ClaimCalls.TimedOut(step, claim) : failure);
     }

@@ -1,4 +1,5 @@
 using Actors.Erasure;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
@@ -24,6 +25,9 @@ internal sealed class SagaCommitter(
     /// <summary>Tells each decision which requests have left.</summary>
     internal OpenRound Round { get; } = new(() => cell.Image);
 
+    /// <summary>Completes each decision about a job; null for other sagas.</summary>
+    internal JobTurn? Turn { get; set; }
+
     /// <summary>Applies a decision at once, and replies when it is durable.</summary>
     /// <param name="decide">A pure function. It runs again if an earlier decision is dropped.</param>
     /// <param name="request">Gives the decision a receipt, so that a repeat of the request is not applied again. Can be null.</param>
@@ -31,7 +35,16 @@ internal sealed class SagaCommitter(
     /// <exception cref="RecordTooLargeException">The row would be too large. Nothing was written.</exception>
     internal async Task<MachineReply> CommitAsync(Func<DecisionContext, SagaDecision> decide, RequestIdentity<MachineReply>? request = null)
     {
-        var reply = await cell.ExecuteAsync((image, now) => Decide(image, now, decide), request);
+        MachineReply? reply = null;
+        try
+        {
+            reply = await cell.ExecuteAsync((image, now) => Decide(image, now, decide), request);
+        }
+        finally
+        {
+            if (request is not null || reply is not { HasWritten: false }) Turn?.OnDecided(Saga, Now.Utc);
+        }
+
         if (reply.FailedLocalStep is { Failure.Exception: not null } failed && registry.PlanOf(reply.Image.State) is { } plan)
         {
             log.AttemptFailed(plan, failed, reply.Image.State);
@@ -74,7 +87,7 @@ internal sealed class SagaCommitter(
         return decision with { Events = [.. events] };
     }
 
-    /// <summary>Notices a restore, makes the decision, runs the local steps that follow it, and adds fingerprints, in that order.</summary>
+    /// <summary>Notices a restore, makes the decision, queues a job, runs the local steps that follow, and adds fingerprints.</summary>
     private SagaDecision Decide(RecordImage<SagaState> image, Moment now, Func<DecisionContext, SagaDecision> decide)
     {
         var plan = registry.PlanOf(image.State);
@@ -86,6 +99,7 @@ internal sealed class SagaCommitter(
         if (!decision.Writes) return decision;
 
         decision = decision with { Reply = decision.Reply with { HasWritten = true } };
+        decision = Turn?.Complete(context, decision) ?? decision;
         if (decision.Next is not { } next || registry.BlueprintOf(next) is not { } blueprint) return WithContext(decision);
 
         decision = WithContext(LocalSteps.AddTo(key.Key, blueprint, context, decision));

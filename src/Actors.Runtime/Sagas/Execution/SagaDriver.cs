@@ -41,7 +41,7 @@ internal sealed class SagaDriver(
     internal Task Running => _run;
 
     /// <summary>Begins to execute the saga, or reacts to a change if it already does. Call it after the write of the change.</summary>
-    /// <param name="isBackground">Whether a sweeper has woken the saga, so that no caller waits for it.</param>
+    /// <param name="isBackground">Whether a sweeper has woken the saga, and nothing else limits how many of them run.</param>
     internal void Drive(bool isBackground = false)
     {
         _isBackground = isBackground;
@@ -168,7 +168,7 @@ internal sealed class SagaDriver(
         var phase = reply.Image.State.Phase();
         _ = duties?.RunAsync();
         if (phase == SagaPhase.Stuck) OnStopped(reply.Image.State!);
-        else if (reply.Action is not SagaAction.None || phase == SagaPhase.Ended) Drive(isBackground: true);
+        else if (reply.Action is not SagaAction.None || phase == SagaPhase.Ended) Drive(isBackground: !plan.Rules.WaitsInQueue);
     }
 
     /// <summary>Leaves a saga whose steps this build lacks to a silo with another build.</summary>
@@ -195,6 +195,7 @@ internal sealed class SagaDriver(
         default(CalledBy).Enter();
         SagaTrace.Leave();
         committer.Saga?.Context.Enter();
+        committer.Turn?.OnDriverStarted();
         try
         {
             do
@@ -224,6 +225,10 @@ internal sealed class SagaDriver(
         {
             log.Broken(exception);
             host.Deactivate();
+        }
+        finally
+        {
+            _ = committer.Turn?.OnDriverStoppedAsync(duties?.Running ?? Task.CompletedTask, () => committer.Saga);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Erasure;
+using Actors.Jobs;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
@@ -10,6 +11,7 @@ using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
+using Orleans.Runtime.Placement;
 
 namespace Actors.Sagas;
 
@@ -22,6 +24,8 @@ internal sealed class SagaGrain(
     IOptions<SagaOptions> options,
     SagaTransport transport,
     MethodsInProgress inProgress,
+    JobLimiters jobLimiters,
+    JobSilos jobSilos,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     RecordType<SagaState> recordType,
@@ -39,6 +43,9 @@ internal sealed class SagaGrain(
     private SagaCommitter? _committer;
     private SagaDriver? _driver;
     private DutyRunner? _duties;
+    private JobTurn? _turn;
+    private TaskCompletionSource? _moving;
+    private int _awaiters;
     private int _calls;
 
     public string Process { get; } = local.SiloAddress.ToParsableString();
@@ -51,9 +58,14 @@ internal sealed class SagaGrain(
 
     protected override bool IsEssential => false;
 
-    protected override bool IsSpent => Committer.Saga.Phase() is SagaPhase.Absent or SagaPhase.Ended;
+    protected override bool IsSpent => IsOver || IsOnlyWaiting;
 
     protected override bool IsKeptAwake => _calls > 0;
+
+    private bool IsOver => Committer.Saga.Phase() is SagaPhase.Absent or SagaPhase.Ended;
+
+    /// <summary>Whether it is a job that waits in the queue or for its lock, and no call waits for its end.</summary>
+    private bool IsOnlyWaiting => _awaiters == 0 && !IsDriving && JobStates.IsWaiting(Committer.Saga);
 
     /// <summary>The saga's definition; null if there is no saga, or this build cannot execute it.</summary>
     private SagaBlueprint? Blueprint => Committer.Saga is { } saga ? registry.BlueprintOf(saga) : null;
@@ -74,13 +86,15 @@ internal sealed class SagaGrain(
         var log = new SagaLog(Key, logger);
         _committer = new SagaCommitter(Key, Cell, registry, _options, Process, log);
         if (Committer.Saga is { } saga && Blueprint is null) await catalog.FindAsync(SagaVersion.Of(saga), cancellationToken);
+        var isJob = Committer.Saga?.Rules.WaitsInQueue ?? registry.Jobs.Find(Definition) is not null;
+        if (isJob) BecomeJob();
 
         var sender = new StepSender(this, Committer.Round, transport.TimeOf(Key), transport.LimitsOf(Key))
         {
             OnLateException = log.ThrewLate,
             OnFieldsLeftOut = log.FieldsLeftOut,
             OnOldKey = log.OldKey,
-            NoteQueued = isQueued => Committer.CommitAsync(context => JobMachine.NoteQueued(context, isQueued)),
+            Turn = Committer.Turn,
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
         _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);
@@ -99,9 +113,29 @@ internal sealed class SagaGrain(
         await base.OnDeactivateAsync(reason, cancellationToken);
     }
 
-    public void Dispose() => _driver?.Dispose();
+    public void Dispose()
+    {
+        _driver?.Dispose();
+        _turn?.Dispose();
+    }
 
-    public override Task WakeAsync(CancellationToken cancellationToken) => Task.WhenAll(Duties.RunAsync(), Driver.WakeAsync());
+    public override async Task WakeAsync(CancellationToken cancellationToken)
+    {
+        // Only the pull of a job names a silo. The job's own calls must not pass that on.
+        var puller = RequestContext.Get(IPlacementDirector.PlacementHintKey) as SiloAddress;
+        RequestContext.Remove(IPlacementDirector.PlacementHintKey);
+        if (puller is not null && !puller.Equals(local.SiloAddress))
+        {
+            if (Committer.Saga?.Job?.Place is not null) Move(puller);
+            else await Committer.ConfirmAsync();
+            return;
+        }
+
+        await Task.WhenAll(Duties.RunAsync(), Driver.WakeAsync());
+
+        // The queue has the job, so this activation is outdated if it has not taken it.
+        if (puller is not null && _turn?.DeclinePull() is true) await Committer.ConfirmAsync();
+    }
 
     public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
         => StartAsync(request, signal: null, child: null, cancellationToken);
@@ -147,9 +181,13 @@ internal sealed class SagaGrain(
 
     public async Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken)
     {
-        if (!IsSpent)
+        if (!IsOver)
         {
-            await WaitUpToAsync(Driver.Ended, wait < WaitMax ? wait : WaitMax, cancellationToken);
+            _moving ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _awaiters++;
+            await WaitUpToAsync(Task.WhenAny(Driver.Ended, _moving.Task), wait < WaitMax ? wait : WaitMax, cancellationToken);
+            _awaiters--;
+            RetireIfSpent();
         }
 
         return await DescribeAsync(withCalls: false, cancellationToken);
@@ -248,24 +286,62 @@ internal sealed class SagaGrain(
         StartSaga request, SignalSaga? signal, ChildRequest? child, CancellationToken cancellationToken)
     {
         var blueprint = await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync();
-        if (request.IsJob && blueprint is not { Plan.IsJob: true }) return new SagaReply.Refused(registry.RefuseUnknownJob(Definition));
+        if (request.IsJob && blueprint is null) blueprint = await FindStandInAsync(request, cancellationToken);
+        if (request.IsJob && blueprint?.Plan.Hash != JobPlan.Hash) return new SagaReply.Refused(registry.Jobs.RefuseUnknown(Definition));
         if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
         if (child is null && SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
 
         var start = new StartReader(Key.Key, blueprint, registry, _options)
             .Read(request, signal, Committer.Saga, Committer.Now.Utc, child);
         var reply = await Committer.CommitOrConfirmAsync(context => start.Refusal is null || context.Image.Exists
-            ? SagaMachine.Start(context with { KnownPlan = blueprint.Plan }, start.Request, start.InputHash, start.Origin)
+            ? Start(context with { KnownPlan = blueprint.Plan })
             : SagaDecisions.Refuse(context.Image, start.Refusal));
         if (reply.Created)
         {
             SagaInstruments.Started(Definition);
-            Driver.Drive();
+            if (blueprint is MissingJobBlueprint) jobSilos.WarnOfMissingClass(Definition, Key.Key);
+            if (reply.Image.State!.Job?.Place is null) Driver.Drive();
         }
 
         // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.
         var saga = reply.Image.State;
         return ReplyOf(reply with { Created = (saga?.CallerNonce ?? saga?.Start) == start.Origin.Nonce });
+
+        SagaDecision Start(DecisionContext context)
+        {
+            var started = SagaMachine.Start(context, start.Request, start.InputHash, start.Origin);
+            if (blueprint is not MissingJobBlueprint || started.Next is not { } job) return started;
+            return JobMachine.AwaitClass(context, started, registry.ExplainMissing(job));
+        }
+    }
+
+    /// <summary>Returns the blueprint for a job whose class no silo has; null if the job is to be refused.</summary>
+    /// <exception cref="RecordFaultException">Another silo has the class. The caller's next attempt finds the grain there.</exception>
+    private async Task<SagaBlueprint?> FindStandInAsync(StartSaga request, CancellationToken cancellationToken)
+    {
+        if (await jobSilos.FindOtherAsync(Definition, cancellationToken) is { } silo)
+        {
+            Move(silo);
+            throw RecordFaults.Fenced(Key, "it moves to a silo that has the job's class");
+        }
+
+        if (!request.IsTyped || jobSilos.IsAlone || Committer.Saga is { Job: null }) return null;
+        BecomeJob();
+        return new MissingJobBlueprint(Definition);
+    }
+
+    private void BecomeJob()
+        => Committer.Turn = _turn ??= new JobTurn(Key.Key, registry.Jobs.Find(Definition), jobLimiters, onQueued: LeaveIfUnused);
+
+    private void LeaveIfUnused()
+    {
+        if (_awaiters == 0) LeaveIfUnobserved();
+    }
+
+    private void Move(SiloAddress silo)
+    {
+        MoveTo(silo);
+        _moving?.TrySetResult();
     }
 
     private async Task<SagaReply> SignalAsync(SignalSaga request, string? remark)

@@ -1,3 +1,4 @@
+using Actors.Jobs;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,7 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
     internal void AttemptFailed(SagaPlan plan, FailedAttempt failed, SagaState? after)
     {
         var (attempt, failure) = failed;
-        if (plan.IsJob)
+        if (plan.Hash == JobPlan.Hash)
         {
             new JobLog(plan.Definition, key.Key, logger).AttemptFailed(failed, after);
             return;

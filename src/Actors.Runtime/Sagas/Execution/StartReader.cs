@@ -56,7 +56,7 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
     {
         // A definition in JSON always uses its own keys.
         if (blueprint is JsonBlueprint) return false;
-        if (blueprint.Plan.IsJob) return false;
+        if (!blueprint.Plan.Rules.MaySetOwnKeys) return false;
 
         return DerivedNonces.CallsServices(blueprint.Plan);
     }

@@ -36,8 +36,10 @@ internal sealed class SagaBuilds(
         return all;
     }
 
-    private async Task<ImmutableArray<SagaVersion>?> AskAsync(SiloAddress silo, CancellationToken cancellationToken)
+    /// <summary>Returns the classes of a silo, or null if it does not tell them.</summary>
+    internal async Task<ImmutableArray<SagaVersion>?> AskAsync(SiloAddress silo, CancellationToken cancellationToken)
     {
+        if (silo.Equals(local.SiloAddress)) return registry.Classes;
         if (_known.TryGetValue(silo, out var known)) return known;
 
         var reply = await calls.AskAsync([silo], service => service.ListAsync(), cancellationToken);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text;
 using Actors.Erasure;
+using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -92,6 +93,7 @@ internal static class SagaDescriptions
     {
         if (!state.Phase().IsActive()) return null;
         if (state.AwaitsNotice()) return state.AwaitedNews;
+        if (state is { Job.Place.Lock: not null, RetryAt: null }) return SagaWaitReason.Lock;
         if (state.LastError is not null) return SagaWaitReason.Retry;
         if (state.Phase() != SagaPhase.Waiting || plan is null) return null;
         return SagaPath.StepOf(plan, state.Step!).Do switch

@@ -59,7 +59,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
 
     // The other statuses of jobs are statuses of their rows.
     private string? JobTag => request.JobStatus is JobStatus.Scheduled or JobStatus.Running or JobStatus.Retrying
-        ? SagaFacets.TagOfJobStatus(request.JobStatus.Value)
+        ? JobIndex.TagOf(request.JobStatus.Value)
         : null;
 
     private string? UserTag => request.Tag is { } tag ? SagaFacets.TagOfUser(tag) : null;
@@ -74,8 +74,8 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     {
         if (!row.Key.Key.StartsWith(request.Prefix, StringComparison.Ordinal)) return null;
         if (UserTag is { } tag && !row.Tags.Contains(tag)) return null;
-        if (request.IsJob is { } isJob && row.Tags.Contains(SagaFacets.JobTag) != isJob) return null;
-        if (request.JobStatus is { } status && !row.Tags.Contains(SagaFacets.TagOfJobStatus(status))) return null;
+        if (request.IsJob is { } isJob && row.Tags.Contains(JobIndex.Tag) != isJob) return null;
+        if (request.JobStatus is { } status && !row.Tags.Contains(JobIndex.TagOf(status))) return null;
         var state = SagaState.Type.Read(row);
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;

@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Sagas.Definitions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -32,7 +33,8 @@ internal sealed partial class StrandedSagaMonitor(
         var found = await reading.ConfigureAwait(false);
 
         // A new silo warns while the old ones still run. An old silo says nothing about the sagas of the next build.
-        var candidates = _isStart ? found.Needed : found.Stranded;
+        // A job needs its class on only one silo, so a web server can leave it to workers.
+        var candidates = found.Stranded.Concat(_isStart ? found.Needed.Where(sagas => sagas.Class.Hash != JobPlan.Hash) : []);
         foreach (var sagas in candidates.Where(sagas => !registry.Classes.Contains(sagas.Class)))
         {
             if (!_logged.Add(sagas.Class)) continue;
@@ -52,6 +54,6 @@ internal sealed partial class StrandedSagaMonitor(
             + "One is '{Id}'. {Remedy}")]
     private static partial void LogStranded(ILogger logger, int version, string definition, string count, string id, string remedy);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Jobs '{Job}' whose class this build lacks: {Count}. One is '{Id}'. {Remedy}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Jobs '{Job}' whose class no silo has: {Count}. One is '{Id}'. {Remedy}")]
     private static partial void LogStrandedJobs(ILogger logger, string job, string count, string id, string remedy);
 }

@@ -12,8 +12,6 @@ namespace Actors.Sagas;
 internal readonly record struct DecisionContext(
     RecordImage<SagaState> Image, SagaPlan? KnownPlan, Moment Now, SagaOptions Options, string Process)
 {
-    private const int QueuedLeases = 4;
-
     /// <summary>The requests that have left, and whose outcomes the saga does not have.</summary>
     public InFlight InFlight { get; init; } = InFlight.Unknown;
 
@@ -25,9 +23,6 @@ internal readonly record struct DecisionContext(
 
     /// <summary>The due time of a saga that has just got its driver.</summary>
     public DueChange Lease => DueChange.In(Options.Lease);
-
-    /// <summary>A backlog can have thousands of jobs, and each renewal of a lease is a write.</summary>
-    public DueChange LeaseOf(SagaState saga) => saga.Job is { IsQueued: true } ? DueChange.In(Options.Lease * QueuedLeases) : Lease;
 
     /// <summary>Returns the context of a further decision in the same write, which starts from a changed saga.</summary>
     public DecisionContext With(SagaState? saga) => this with { Image = Image with { State = saga } };
@@ -61,7 +56,7 @@ internal readonly record struct DecisionContext(
         if (KnownPlan is { } plan) saga = SagaHolds.ReleaseUnneeded(saga, plan);
 
         // A stuck saga keeps its locks, but must not get another one that it cannot use.
-        saga = SagaHolds.Release(JobStates.MakeWay(saga), hold => hold.Token is null);
+        saga = SagaHolds.Release(SagaHolds.MakeWay(saga), hold => hold.Token is null);
         var op = saga.Direction == SagaDirection.Forward ? "do" : "undo";
         var noted = saga.AddHistory(Now, op, "stuck", error.Step, saga.Attempts, error.Code, error.Detail, item: error.Item);
         var stuck = NewVersion(noted) with { Status = SagaStatus.Stuck, Step = error.Step, LastError = error, RetryAt = null };

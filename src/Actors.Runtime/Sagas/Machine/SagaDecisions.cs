@@ -1,4 +1,5 @@
 global using SagaDecision = Actors.Records.Decision<Actors.Sagas.SagaState, Actors.Sagas.MachineReply>;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 

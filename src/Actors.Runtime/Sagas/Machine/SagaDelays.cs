@@ -48,9 +48,6 @@ internal static class SagaDelays
         // With the delays of its retry, which can be hours, the request would leave its rate limit unused.
         if (failed.Failure.WaitsForPermit) return failed.Failure.RetryAfter;
 
-        // The jobs of a backlog give up their wait together. If they slept long, or equally long, their slots would stay empty.
-        if (plan.IsJob && failed.Failure.Kind == FailureKind.HeldBack) return StoredMin * (1 + (2 * jitter));
-
         var retry = RetryOf(plan, failed);
         if (!failed.Failure.Kind.IsPending()) return After(retry, failed.Attempt.Number, failed.Failure.RetryAfter, jitter);
 

@@ -6,9 +6,6 @@ namespace Actors.Sagas;
 /// <summary>The status and the tags by which the row of a saga is found.</summary>
 internal static class SagaFacets
 {
-    /// <summary>The tag of all jobs. A search by the tags of their statuses would miss a job whose status changes meanwhile.</summary>
-    public const string JobTag = "job";
-
     private static readonly string[] FinalStatuses =
         [WireNames.Of(SagaStatus.Completed), WireNames.Of(SagaStatus.Compensated), WireNames.Of(SagaStatus.Terminated)];
 
@@ -16,14 +13,11 @@ internal static class SagaFacets
     {
         var tags = saga.Tags.Select(TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
         if (saga is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
-        if (saga.Job is not null) tags = tags.Append(JobTag).Append(TagOfJobStatus(JobStates.StatusOf(saga)));
-        return new Facets(WireNames.Of(saga.Status), [.. tags]);
+        return new Facets(WireNames.Of(saga.Status), [.. tags, .. JobStates.TagsOf(saga)]);
     }
 
     /// <summary>The tag of sagas that are stuck at a step. A running saga has none, so that its writes need no index write.</summary>
     public static string TagOfStep(string step) => $"step:{step}";
-
-    public static string TagOfJobStatus(JobStatus status) => $"job:{WireNames.Of(status)}";
 
     public static string TagOfUser(string tag) => $"tag:{tag}";
 

@@ -1,5 +1,6 @@
 using Actors.Erasure;
 using Actors.Feed;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 
@@ -38,7 +39,7 @@ internal static class SagaMachine
             Version = image.VersionAfter(),
             Metadata = Metadata.Of(origin.Trace, origin.Context),
             DueAt = request.DueAt,
-            Job = plan.IsJob ? new JobState() : null,
+            Job = plan.Rules.WaitsInQueue ? new JobState() : null,
             Tags = origin.Context is { Count: > 0 } tenant ? [.. request.Tags.Union(tenant.Tags)] : request.Tags,
             OwnKeys = origin.OwnKeys,
             Chain = origin.Chain,
@@ -55,7 +56,7 @@ internal static class SagaMachine
             saga = SagaSignals.Add(saga, signal, now, origin.By);
         }
 
-        var arrived = plan.IsJob && saga.DueAt is { } due && due > now.Utc
+        var arrived = plan.Rules.StartsAtDueTime && saga.DueAt is { } due && due > now.Utc
             ? context.Sleep(saga with { CallSince = due, Chain = null }, until: due)
             : SagaProgress.Arrive(context, saga, context.Lease);
         return arrived with { Reply = arrived.Reply with { Created = true }, Events = [.. events, .. arrived.Events] };
@@ -107,7 +108,7 @@ internal static class SagaMachine
     public static SagaDecision Renew(DecisionContext context)
     {
         if (!context.Saga.Phase().IsReady()) return SagaDecisions.Keep(context.Image);
-        return SagaDecisions.Write(context.Image, context.Saga!, SagaAction.None.Instance, context.LeaseOf(context.Saga!));
+        return SagaDecisions.Write(context.Image, context.Saga!, SagaAction.None.Instance, context.Lease);
     }
 
     /// <summary>
@@ -135,7 +136,7 @@ internal static class SagaMachine
             Status = saga.Direction.ActiveStatus(),
             Driver = context.Process,
 
-            // A job that has only waited cannot have ended its process.
+            // A job that has only waited in a silo of 0.6.0 cannot have ended that process.
             TakeOvers = driverEnded && saga.Job is not { IsQueued: true } ? saga.TakeOvers + 1 : saga.TakeOvers,
             RetryAt = null,
             HasNews = saga.HasNews && !isNotified,
@@ -154,7 +155,10 @@ internal static class SagaMachine
     public static SagaDecision HandOver(DecisionContext context)
     {
         if (!context.Saga.Phase().IsReady()) return SagaDecisions.Keep(context.Image);
-        return SagaDecisions.Write(context.Image, context.Interrupt(context.Saga!), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+
+        // It has no driver, and no lease to end.
+        if (context.Saga!.Job?.Place is not null) return SagaDecisions.Keep(context.Image);
+        return SagaDecisions.Write(context.Image, context.Interrupt(context.Saga), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
     /// <summary>Lets the saga wait for a silo with another build, because this build cannot execute it.</summary>
@@ -163,7 +167,7 @@ internal static class SagaMachine
         var phase = context.Saga.Phase();
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
 
-        var saga = JobStates.MakeWay(context.Interrupt(context.Saga!));
+        var saga = SagaHolds.MakeWay(context.Interrupt(context.Saga!));
         var waiting = saga with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, why.Code, why.Detail) };
         var eventType = phase == SagaPhase.AwaitingBuild ? null : "saga-waiting";
         var due = DueChange.In(context.Options.WaitPeriod);

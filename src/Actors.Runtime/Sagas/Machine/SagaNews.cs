@@ -23,7 +23,7 @@ internal static class SagaNews
             Step = context.Plan.Steps[shown.Attempt.Step].Name,
 
             // A job waits for its lock between two attempts, and must still run out of them.
-            Attempts = saga.Job is null ? 0 : saga.Attempts,
+            Attempts = saga.Rules.KeepsAttemptsAcrossWaits ? saga.Attempts : 0,
             TakeOvers = 0,
             LastError = stuckChild?.ErrorIn(context.Plan),
             HasNews = false,

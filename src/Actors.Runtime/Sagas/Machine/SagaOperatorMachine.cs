@@ -116,8 +116,7 @@ internal static class SagaOperatorMachine
             SagaVerb.Retry when request.NotExecuted is null && phase is not (SagaPhase.Stuck or SagaPhase.Delayed)
                 => Conflict("Only a saga that is stuck, or waits for its next attempt, can be retried."),
 
-            // A job has nothing to undo, so its cancellation needs no plan.
-            SagaVerb.Cancel when saga.Job is not null => null,
+            SagaVerb.Cancel when saga.Rules.HasNothingToUndo => null,
             SagaVerb.Cancel when phase == SagaPhase.Ended
                 => NotCancellable($"The saga is {WireNames.Of(saga.Status)} and cannot be cancelled."),
 

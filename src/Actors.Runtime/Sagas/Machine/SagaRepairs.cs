@@ -81,9 +81,7 @@ internal static class SagaRepairs
     private static bool NeedsItsInput(SagaState saga, SagaPlan plan)
     {
         if (!saga.Round.IsAnyInDoubt) return false;
-
-        // No undo of a job is made from its input.
-        if (saga.Job is not null) return false;
+        if (plan.Rules.HasNothingToUndo) return false;
         if (saga.Direction == SagaDirection.Backward) return false;
         if (plan.Steps[saga.Cursor].Class == SagaStepClass.Condition) return false;
         return saga.Cursor <= plan.Pivot || plan.Steps[saga.Cursor].ExpectsRefusals;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Jobs;
 using Actors.Storage;
 
 namespace Actors.Sagas;
@@ -15,6 +16,7 @@ internal static class SagaRetries
         var plan = context.Plan;
         var polled = round.FindAll(failed => failed.Failure.Notifier is null);
         if (polled.Count == 0) return SagaNews.Await(context, saga, round);
+        if (plan.Rules.WaitsInQueue && polled[0].Failure.Kind == FailureKind.HeldBack) return QueueMachine.PutBack(context, saga, polled[0]);
 
         // The saga shows one failure. A stuck child needs an operator, so it comes before requests that only need time.
         var stuckChild = round.Find(failed => failed.Failure is { Code: SagaErrorCodes.ChildStuck, Notifier: not null });
@@ -47,7 +49,7 @@ internal static class SagaRetries
 
         // A request that is held back keeps its place, and a method that has timed out may still run.
         var isIdle = !shown.Failure.Kind.IsPending() && shown.Failure.Code != SagaErrorCodes.Timeout;
-        if (isStored) return context.Sleep(isIdle ? JobStates.MakeWay(next) : next, until: context.Now.Utc + delay);
+        if (isStored) return context.Sleep(isIdle ? SagaHolds.MakeWay(next) : next, until: context.Now.Utc + delay);
         return SagaDecisions.Write(context.Image, next, wait, DueChange.Keep);
     }
 

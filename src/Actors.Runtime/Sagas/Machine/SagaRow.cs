@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Feed;
+using Actors.Jobs;
 using Actors.Upgrades;
 
 namespace Actors.Sagas;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization;
 using Actors.Feed;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Upgrades;
 
@@ -209,8 +210,11 @@ internal sealed record SagaState
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
 
+    /// <summary>The rules of the saga's plan, also if this build lacks it.</summary>
+    internal PlanRules Rules => PlanRules.Of(PlanHash);
+
     /// <summary>What messages call this saga.</summary>
-    internal string Noun => Job is null ? "saga" : "job";
+    internal string Noun => Rules.Noun;
 
     /// <summary>The loop of a step; null if the step is no loop, or has no list yet.</summary>
     internal SagaLoop? LoopOf(string? step) => step is null ? null : Loops?.GetValueOrDefault(step);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Jobs;
 using Actors.Storage;
 
 namespace Actors.Sagas;

@@ -18,6 +18,8 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
     /// <summary>Returns the reply for a call that has lost its permit or its place in the queue, and should ask again soon.</summary>
     internal static CommandReply AskAgain(StepRateLimit rate) => HoldBack(Explain(rate), PermitPool.Window);
 
+    internal static string Explain(StepRateLimit rate) => $"It waits for the rate limit '{rate.Name}' of {rate.PerSecond} a second.";
+
     /// <param name="since">Since when the saga has been at this request.</param>
     /// <param name="interrupted">Ends the wait.</param>
     internal async Task<TurnOutcome> WaitAsync(DateTimeOffset since, CancellationToken interrupted)
@@ -46,8 +48,6 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
         ReturnPermit();
         _slot?.Dispose();
     }
-
-    private static string Explain(StepRateLimit rate) => $"It waits for the rate limit '{rate.Name}' of {rate.PerSecond} a second.";
 
     private static CommandReply.Refused HoldBack(string detail, TimeSpan delay)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Actors.Commands;
+using Actors.Jobs;
 using Actors.RateLimits;
 
 namespace Actors.Sagas.Targets;
@@ -7,10 +8,11 @@ namespace Actors.Sagas.Targets;
 /// <summary>Sends a command through the saga's grain if the saga still wants it, and waits for its reply until the timeout.</summary>
 internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider time, SagaLimits? limits = null)
 {
-    private static readonly TimeSpan UnshownWait = TimeSpan.FromSeconds(1);
+    private const string NoSlot =
+        "Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax.";
 
-    /// <summary>Stores whether a job waits for its limits, and returns when that is durable.</summary>
-    internal Func<bool, Task> NoteQueued { get; init; } = static _ => Task.CompletedTask;
+    /// <summary>Has the limits of a job; null for other sagas.</summary>
+    internal JobTurn? Turn { get; init; }
 
     /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
@@ -39,14 +41,19 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     internal async Task<CommandReply> SendStepAsync(StepCall step, SagaCommand command, CommandCall call, CancellationToken stopping)
     {
         var timeout = step.Step.Timeout;
+        if (Turn is { } turn) return await turn.AttemptAsync(step.State.StartedAt, SendAdmittedAsync, round.Interrupted);
+
         var isUnlimited = limits is null || command is { ConcurrencyMax: null, RateLimit: null };
         if (isUnlimited) return await SendAsync(step, command, call, timeout, stopping);
 
         CallLimit? limit = command.ConcurrencyMax is { } calls ? new CallLimit(step.Destination, calls) : null;
-        var whyHeld = step.State.Job is null
-            ? "Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax."
-            : "It waits until fewer of these jobs run. To run more at once, raise their ConcurrencyMax.";
-        return await SendWithinAsync(limit, step, command, call, timeout, stopping) ?? HeldBack(whyHeld);
+        return await SendWithinAsync(limit, step, command, call, timeout, stopping) ?? HeldBack(NoSlot);
+
+        Task<CommandReply> SendAdmittedAsync(StepPermit? permit)
+        {
+            stopping.ThrowIfCancellationRequested();
+            return SendAsync(step, command, call, timeout, stopping, permit);
+        }
     }
 
     /// <summary>Waits for a slot and a permit, and then sends the command. Returns null if it has got no slot in time.</summary>
@@ -55,8 +62,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     {
         var queued = time.GetTimestamp();
         using var turn = new CallTurn(limits!, limit, command.RateLimit);
-        var waiting = turn.WaitAsync(step.State.UpdatedAt, round.Interrupted);
-        var wait = await (step.State.Job is { } job ? ShowWaitAsync(job, waiting) : waiting);
+        var wait = await turn.WaitAsync(step.State.UpdatedAt, round.Interrupted);
 
         // A repeat is not sent if its key has expired during the wait. The next attempt reports that to the operator.
         var later = step with { Now = step.Now + time.GetElapsedTime(queued) };
@@ -87,26 +93,6 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendClaimAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
         => CallAsync(command, call, timeout, method: null, permit: null, stopping);
-
-    /// <summary>Lets a job's row say that it waits, unless the wait is too short to be worth two writes.</summary>
-    private async Task<TurnOutcome> ShowWaitAsync(JobState job, Task<TurnOutcome> waiting)
-    {
-        var isQueued = job.IsQueued;
-        try
-        {
-            if (!isQueued && !waiting.IsCompleted) isQueued = await Task.WhenAny(waiting, Task.Delay(UnshownWait)) != waiting;
-            if (isQueued) await NoteQueued(true);
-        }
-        finally
-        {
-            // A slot that is granted after a failed write must be released too.
-            await waiting;
-        }
-
-        var outcome = await waiting;
-        if (isQueued && outcome == TurnOutcome.Ready) await NoteQueued(false);
-        return outcome;
-    }
 
     /// <summary>Calls a method when no earlier attempt of it, or of the step that it undoes, runs in this process.</summary>
     private async Task<CommandReply> CallMethodAsync(

@@ -206,17 +206,6 @@ public sealed class JobTests(JobHost host)
         await StopAsync(waiting);
     }
 
-    [Theory]
-    [InlineData(0, 5)]
-    [InlineData(1, 15)]
-    public void The_jobs_of_a_backlog_ask_again_soon_and_at_different_times(double jitter, int seconds)
-    {
-        var plan = new JobBuilder<Solo>().ToBlueprint<Scripted>().Plan;
-        var heldBack = new FailedAttempt(default, new CallOutcome.Failed(FailureKind.HeldBack, SagaErrorCodes.HeldBack, ""));
-
-        Assert.Equal(TimeSpan.FromSeconds(seconds), SagaDelays.BeforeRepeat(plan, heldBack, waited: TimeSpan.FromHours(1), jitter));
-    }
-
     [Fact]
     public async Task A_schedule_that_another_tenant_replaces_is_reported()
     {

@@ -1,6 +1,7 @@
+using Actors.Sagas;
 using Microsoft.Extensions.Logging;
 
-namespace Actors.Sagas;
+namespace Actors.Jobs;
 
 /// <summary>Writes the log entries that differ between a job and another saga.</summary>
 internal sealed partial class JobLog(string job, string id, ILogger logger)

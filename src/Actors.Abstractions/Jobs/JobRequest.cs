@@ -19,6 +19,9 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
 
     private static readonly ConcurrentDictionary<Type, string> NamesOfInputs = new();
 
+    /// <inheritdoc cref="StartSaga.IsTyped"/>
+    internal bool IsTyped { get; init; }
+
     /// <summary>Returns the request, and why it cannot be enqueued or null. The job has the name of the input's own type.</summary>
     internal static (JobRequest Request, Refusal? Refusal) Read(object input, JobOptions? options, DateTimeOffset now)
     {
@@ -30,7 +33,8 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
             name = NamesOfInputs[type] = JobAttribute.NameOf(type);
         }
 
-        return Read(name, ActorsJson.WriteRequest(input), options, now);
+        var (request, refusal) = Read(name, ActorsJson.WriteRequest(input), options, now);
+        return (request with { IsTyped = true }, refusal);
     }
 
     /// <summary>Returns the request, and why it cannot be enqueued or null.</summary>
@@ -60,7 +64,8 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
     }
 
     /// <param name="nonce">Random bits that are the same in all attempts of one call.</param>
-    internal StartSaga ToStart(long nonce) => new() { Input = Input, Tags = Tags, DueAt = DueAt, IsJob = true, Nonce = nonce };
+    internal StartSaga ToStart(long nonce)
+        => new() { Input = Input, Tags = Tags, DueAt = DueAt, IsJob = true, IsTyped = IsTyped, Nonce = nonce };
 
     private static Refusal? ValidateSize(string input)
     {

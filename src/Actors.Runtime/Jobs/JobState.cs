@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
-using Actors.Jobs;
 using Actors.Records;
+using Actors.Sagas;
 
-namespace Actors.Sagas;
+namespace Actors.Jobs;
 
 /// <summary>What only the saga of a job stores.</summary>
 internal sealed record JobState
@@ -13,12 +13,31 @@ internal sealed record JobState
     /// <summary>What the job has last reported, or null.</summary>
     public JobProgress? Progress { get; init; }
 
-    /// <summary>Whether the job waits for a slot or a permit. It is cleared by a write before the method is called.</summary>
+    /// <summary>Where the job waits; null if it is not in the queue.</summary>
+    public QueuePlace? Place { get; init; }
+
+    /// <summary>Whether a silo of 0.6.0 keeps the job in memory while it waits for a slot or a permit. This build only clears it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsQueued { get; init; }
 
     /// <summary>The cancellation that has arrived during an attempt, or null. The job makes no further attempt.</summary>
     public SagaError? Cancellation { get; init; }
+}
+
+/// <summary>The place of a job in the queue of its class.</summary>
+/// <param name="At">From when the job may run, by the database's clock. Earlier jobs go first.</param>
+internal sealed record QueuePlace(DateTimeOffset At)
+{
+    /// <summary>Whether the class may have a Hold, so that the job is also in the lane of its <see cref="Lock"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInLane { get; init; }
+
+    /// <summary>The lock that must have room for the job; null if it needs none, has claimed it, or was stored without its class.</summary>
+    public string? Lock { get; init; }
+
+    /// <summary>Whether a silo has pulled the job, and found that it needs another lock. That happens once, so no key can stop it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasChangedLane { get; init; }
 }
 
 /// <summary>Reads and changes the state of a job, for the decisions that all sagas share.</summary>
@@ -35,8 +54,19 @@ internal static class JobStates
         _ => JobStatus.Scheduled,
     };
 
-    /// <summary>Gives up the lock of a job that will not run for a while. It takes the lock again before its next attempt.</summary>
-    public static SagaState MakeWay(SagaState saga) => saga.Job is null ? saga : SagaHolds.Release(saga, _ => true);
+    /// <summary>The tags by which a job is listed, counted and pulled; none for another saga.</summary>
+    public static IEnumerable<string> TagsOf(SagaState saga)
+    {
+        if (saga.Job is not { } job) return [];
+        return [JobIndex.Tag, JobIndex.TagOf(StatusOf(saga)), .. QueueEntries.Of(saga.Definition, job.Place)];
+    }
+
+    /// <summary>Whether it is a job that waits in the queue or in the line of its lock, and owes nobody a call.</summary>
+    public static bool IsWaiting(SagaState? saga)
+    {
+        if (saga?.Job is not { } job || SagaDuties.Any(saga)) return false;
+        return job.Place is not null || saga.AwaitsNotice();
+    }
 
     /// <summary>Raises the revision of a job if a write changes what its observers see.</summary>
     public static SagaState NoteRevision(RecordImage<SagaState> image, SagaState next)
@@ -46,10 +76,11 @@ internal static class JobStates
         return next with { Job = job with { Revision = image.VersionAfter() } };
     }
 
-    /// <summary>Whether a retry would make the job's next attempt earlier.</summary>
+    /// <summary>Whether the job has failed or waits, so that a retry can ask for its next attempt now.</summary>
     public static bool CanRunNow(SagaState saga)
     {
         if (saga.Job is null) return false;
+        if (saga.Job.Place is not null) return true;
         return saga.Phase().IsHalted() || (saga.Phase().IsAsleep() && !saga.AwaitsNotice());
     }
 

@@ -36,7 +36,7 @@ public sealed record JobDescription
     /// <summary>How many attempts have failed since the job was enqueued or retried. 0 once it has ended.</summary>
     public int Attempts { get; init; }
 
-    /// <summary>When the job is tried next; null if it does not wait, or only for less than 5 s.</summary>
+    /// <summary>When the job is tried next; null if it waits for no time, or only for a few seconds.</summary>
     public DateTimeOffset? NextAttemptAt { get; init; }
 
     /// <summary>Why the job is retried, has failed, was cancelled, or is held back; otherwise null.</summary>

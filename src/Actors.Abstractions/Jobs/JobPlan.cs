@@ -4,7 +4,7 @@ using Actors.Sagas;
 
 namespace Actors.Jobs;
 
-/// <summary>The plan of a job: one step that calls its class. Actors.Runtime/Sagas/Machine/jobs.md has the rules.</summary>
+/// <summary>The plan of a job: one step that calls its class. Actors.Runtime/Jobs/README.md has the rules.</summary>
 internal static class JobPlan
 {
     internal const string RunStep = "run";

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Actors.Jobs;
 using Actors.Records;
+using Actors.Sagas;
 
-namespace Actors.Sagas.Definitions;
+namespace Actors.Jobs;
 
 /// <summary>A job class that the host has registered, for one of its inputs.</summary>
 /// <param name="Class">The class.</param>
@@ -19,12 +19,18 @@ internal sealed record JobRegistration(Type Class, Type Input, Delegate? Configu
     }
 }
 
+/// <summary>A job class of this build, for one input.</summary>
+internal sealed record JobClass(Type Class, SagaBlueprint Blueprint, JobLimits Limits)
+{
+    internal string Name => Blueprint.Plan.Definition;
+}
+
 /// <summary>Makes the blueprints of the registered jobs, and finds what is wrong with them.</summary>
 internal sealed class JobClasses
 {
-    private static readonly Func<IEnumerable<Delegate>, SagaBlueprint> AnyBuild = Build<IJob<object>, object>;
+    private static readonly Func<IEnumerable<Delegate>, JobClass> AnyBuild = Build<IJob<object>, object>;
 
-    private readonly SortedDictionary<string, (Type Class, SagaBlueprint Blueprint)> _jobs = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, JobClass> _jobs = new(StringComparer.Ordinal);
     private readonly List<string> _faults = [];
 
     /// <param name="registrations">A class can have several, such as one from its assembly and one that configures it.</param>
@@ -44,7 +50,9 @@ internal sealed class JobClasses
 
     internal IEnumerable<string> Names => _jobs.Keys;
 
-    internal IEnumerable<(Type Class, SagaBlueprint Blueprint)> All => _jobs.Values;
+    internal IEnumerable<JobClass> All => _jobs.Values;
+
+    internal JobClass? Find(string name) => _jobs.GetValueOrDefault(name);
 
     internal Refusal RefuseUnknown(string name)
     {
@@ -54,24 +62,24 @@ internal sealed class JobClasses
             $"Unknown job '{name}'.{known} Register the class that implements IJob<T> for this input, with AddJob or AddJobs.");
     }
 
-    private static SagaBlueprint Build<TJob, TInput>(IEnumerable<Delegate> settings)
+    private static JobClass Build<TJob, TInput>(IEnumerable<Delegate> settings)
         where TJob : IJob<TInput>
         where TInput : class
     {
         var builder = new JobBuilder<TInput>();
         foreach (var configure in settings) ((Action<JobBuilder<TInput>>)configure)(builder);
-        return builder.ToBlueprint<TJob>();
+        return new JobClass(typeof(TJob), builder.ToBlueprint<TJob>(), builder.Limits);
     }
 
     private List<string> Add(Type type, Type input, IEnumerable<Delegate> settings, ImmutableArray<string> sagas, bool shortensOutages)
     {
         if (input.IsAbstract) return [$"Its input {TypeNames.Of(input)} is abstract. Implement IJob<T> for each record that you enqueue."];
         var build = AnyBuild.Method.GetGenericMethodDefinition().MakeGenericMethod(type, input)
-            .CreateDelegate<Func<IEnumerable<Delegate>, SagaBlueprint>>();
-        SagaBlueprint blueprint;
+            .CreateDelegate<Func<IEnumerable<Delegate>, JobClass>>();
+        JobClass job;
         try
         {
-            blueprint = build(settings);
+            job = build(settings);
         }
         catch (InvalidOperationException wrong)
         {
@@ -79,12 +87,12 @@ internal sealed class JobClasses
         }
 
         // No released program has jobs, so they need not wait for the program to select these defaults.
-        blueprint.UseSafeDefaults(shortensOutages);
-        var name = blueprint.Plan.Definition;
+        job.Blueprint.UseSafeDefaults(shortensOutages);
+        var name = job.Name;
         const string Rename = "Give each job an input of its own, and name it with [Job] if the names of two types are equal.";
         if (sagas.Contains(name)) return [$"A saga class has its name, '{name}'. Give it another one with [Job] on its input."];
-        if (!_jobs.TryAdd(name, (type, blueprint))) return [$"{TypeNames.Full(_jobs[name].Class)} has its name, '{name}'. {Rename}"];
+        if (!_jobs.TryAdd(name, job)) return [$"{TypeNames.Full(_jobs[name].Class)} has its name, '{name}'. {Rename}"];
         var lost = JsonRoundTrip.Explain(input, ActorsJson.Options).Select(member => $"Its input cannot be stored as JSON: {member}.");
-        return [.. blueprint.Faults, .. lost];
+        return [.. job.Blueprint.Faults, .. lost];
     }
 }

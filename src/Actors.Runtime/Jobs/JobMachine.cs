@@ -1,9 +1,9 @@
-using Actors.Jobs;
+using Actors.Sagas;
 using Actors.Storage;
 
-namespace Actors.Sagas;
+namespace Actors.Jobs;
 
-/// <summary>Decides what differs between a job and another saga. jobs.md has the rules.</summary>
+/// <summary>Decides the cancellation and the progress of a job. The README has the rules.</summary>
 internal static class JobMachine
 {
     /// <summary>Ends the job. If an attempt is in flight, only its end tells whether the job has succeeded, so this waits for it.</summary>
@@ -21,14 +21,11 @@ internal static class JobMachine
         return context.End(ended, SagaStatus.Compensated);
     }
 
-    /// <summary>Stores that a job waits for a slot or a permit, or that it has got them.</summary>
-    public static SagaDecision NoteQueued(DecisionContext context, bool isQueued)
+    /// <summary>Completes the start of a job whose class no silo has. One that is due shows that it waits for a build.</summary>
+    public static SagaDecision AwaitClass(DecisionContext context, SagaDecision start, CallOutcome.Failed why)
     {
-        if (context.Saga is not { Job: { } job } saga || !saga.Phase().HasDriver()) return SagaDecisions.Keep(context.Image);
-        if (job.IsQueued == isQueued) return SagaDecisions.Keep(context.Image);
-        var isErrorOver = !isQueued && saga.LastError?.Code == SagaErrorCodes.HeldBack;
-        var next = saga with { Job = job with { IsQueued = isQueued }, LastError = isErrorOver ? null : saga.LastError };
-        return SagaDecisions.Write(context.Image, next, SagaAction.None.Instance, context.LeaseOf(next));
+        if (start is not { Writes: true, Next: { } job } || !job.Phase().HasDriver()) return start;
+        return SagaDecisions.Join(start, SagaMachine.AwaitBuild(context.With(job) with { InFlight = InFlight.None }, why));
     }
 
     /// <summary>Stores what a running job has reported.</summary>

@@ -14,7 +14,7 @@ public sealed class JobClient
 
     /// <summary>Enqueues the job of an input. Returns when that is durable. To commit it with your rows, use <c>db.Enqueue</c>.</summary>
     /// <remarks>A repeat throws if the first job was cancelled, or has another input, context or <c>At</c>.</remarks>
-    /// <param name="input">The input of a registered job.</param>
+    /// <param name="input">The input. In a cluster, the job waits for a silo that has its class.</param>
     /// <param name="options">The job's id, time and tags. With an id, a repeat of this call finds the first job.</param>
     /// <param name="cancellationToken">Stops waiting. The job may still be enqueued.</param>
     /// <example>
@@ -23,7 +23,7 @@ public sealed class JobClient
     /// </code>
     /// </example>
     /// <exception cref="ActorsException">
-    /// The job is not registered (<see cref="ActorsErrorCode.UnknownSagaDefinition"/>), the arguments are invalid, its id belongs to
+    /// A single node lacks the class (<see cref="ActorsErrorCode.UnknownSagaDefinition"/>), the arguments are invalid, the id belongs to
     /// another job (<see cref="ActorsErrorCode.SagaInputDiffers"/>), or the call failed.
     /// </exception>
     public async Task<JobHandle> EnqueueAsync(object input, JobOptions? options = null, CancellationToken cancellationToken = default)

@@ -12,10 +12,14 @@ public sealed class JobBuilder<TInput>
 
     private readonly SagaStepBuilder<TInput> _run = new(SagaPlanStep.Create(JobPlan.RunStep, SagaStepClass.Compensatable));
     private SagaStepBuilder<TInput>? _hold;
+    private int? _holdPermits;
+    private bool _declaresConcurrency;
 
     // A job is known to run at least once, so an operator can retry it for as long as its receipt lasts.
     internal JobBuilder()
         => _run.WithoutUndo().Timeout(SagaRules.DurationMax).ConcurrencyMax(DefaultConcurrency).KeyLifetime(JobPlan.KeyLifetime);
+
+    internal JobLimits Limits => new(_run.Limits.ConcurrencyMax!.Value, _declaresConcurrency, _run.Limits.RateLimit, _holdPermits);
 
     /// <summary>
     /// Lets at most a number of jobs with the same key run at once, in the whole cluster. The others wait in order, which uses no attempt
@@ -30,14 +34,17 @@ public sealed class JobBuilder<TInput>
         if (_hold is not null) throw new InvalidOperationException("It calls Hold twice. Use one key.");
         _hold = new SagaStepBuilder<TInput>(SagaPlanStep.Create(JobPlan.HoldStep, SagaStepClass.Hold));
         _hold.Take(job => RequireValid(key(job)), permits == 1 ? null : permits, timeout: null);
+        _holdPermits = permits;
         return this;
     }
 
     /// <summary>Sets how many of these jobs each silo runs at once. 1 to 10,000. Default: 20.</summary>
+    /// <remarks>The silo's limit for all jobs, <c>Actors:Jobs:ConcurrencyMax</c>, never lowers a number that is set here.</remarks>
     /// <exception cref="InvalidOperationException">The number is out of range.</exception>
     public JobBuilder<TInput> ConcurrencyMax(int jobs)
     {
         _run.ConcurrencyMax(jobs);
+        _declaresConcurrency = true;
         return this;
     }
 
@@ -101,3 +108,10 @@ public sealed class JobBuilder<TInput>
         await job.RunAsync(saga.Input, context, cancellationToken).ConfigureAwait(false);
     }
 }
+
+/// <summary>The limits of a job class.</summary>
+/// <param name="ConcurrencyMax">How many of its jobs a silo runs at once.</param>
+/// <param name="DeclaresConcurrency">Whether the class has set that number itself.</param>
+/// <param name="RateLimit">Its rate limit, or null.</param>
+/// <param name="HoldPermits">How many jobs with one key run at once; null without a Hold.</param>
+internal sealed record JobLimits(int ConcurrencyMax, bool DeclaresConcurrency, StepRateLimit? RateLimit, int? HoldPermits);

@@ -2,7 +2,6 @@ using System.Reflection;
 using Actors.Hosting;
 using Actors.Jobs;
 using Actors.Records;
-using Actors.Sagas.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

@@ -1,7 +1,7 @@
-using Actors.Jobs;
 using Actors.Records;
+using Actors.Sagas;
 
-namespace Actors.Sagas;
+namespace Actors.Jobs;
 
 /// <summary>Stores the newest progress of one attempt of a job. Create it on the scheduler of the saga's grain.</summary>
 internal sealed class ProgressWriter(SagaCommitter committer, SagaLog log, CancellationToken stopping)

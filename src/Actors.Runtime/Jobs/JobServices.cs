@@ -1,0 +1,24 @@
+using Actors.Hosting;
+using Actors.Placement;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Actors.Jobs;
+
+internal static class JobServices
+{
+    internal static IServiceCollection AddJobQueue(this IServiceCollection services)
+    {
+        services.AddActorsOptions<JobQueueOptions, JobQueueOptionsValidator>("Actors:Jobs");
+        services.TryAddSingleton<JobSlots>();
+        services.TryAddSingleton<JobRoom>();
+        services.TryAddSingleton<JobLimiters>();
+        services.TryAddSingleton<JobStarter>();
+        services.TryAddSingleton<JobPuller>();
+        services.AddHostedService(provider => provider.GetRequiredService<JobPuller>());
+        services.TryAddSingleton<JobSilos>();
+        services.TryAddSingleton<IPlacementNeeds>(provider => provider.GetRequiredService<JobSilos>());
+        services.AddGrainService<JobInputService>();
+        return services;
+    }
+}

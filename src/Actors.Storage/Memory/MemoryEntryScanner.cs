@@ -1,0 +1,23 @@
+using Actors.Storage.Queries;
+
+namespace Actors.Storage.Memory;
+
+/// <summary>Scans the sorted entries of <see cref="MemoryTables"/>.</summary>
+internal sealed class MemoryEntryScanner(MemoryTables tables, Lock gate, TimeProvider clock) : IEntryScanner
+{
+    public Task<List<ScannedEntry>[]> ScanAsync(IReadOnlyList<EntryScan> scans, UnitSet? share, CancellationToken cancellationToken)
+    {
+        lock (gate) return Task.FromResult<List<ScannedEntry>[]>([.. scans.Select(Read)]);
+    }
+
+    public Task<List<ScannedEntry>> ScanGroupsAsync(GroupScan scan, UnitSet? share, CancellationToken cancellationToken)
+    {
+        lock (gate) return Task.FromResult(EntryGroups.Read(scan, Read));
+    }
+
+    private List<ScannedEntry> Read(EntryScan scan)
+    {
+        var now = clock.GetUtcNow();
+        return [.. tables.EntriesIn(scan.From, scan.To).Take(scan.Limit).Select(found => new ScannedEntry(found.Entry, found.Key.Key, now))];
+    }
+}
