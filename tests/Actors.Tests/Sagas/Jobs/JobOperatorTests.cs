@@ -123,15 +123,17 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
     }
 
     [Fact]
-    public async Task Jobs_that_a_rate_limit_postpones_come_back_without_the_delay_of_their_retry()
+    public async Task Jobs_that_a_rate_limit_holds_back_say_so_and_have_used_no_attempt()
     {
         var jobs = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => Jobs.EnqueueAsync(new Memo(), cancellationToken: Cancel)));
+        var last = await Jobs.EnqueueAsync(new Memo(), cancellationToken: Cancel);
 
         var request = new ListJobs { Name = "memo", Status = JobStatus.Scheduled, Code = SagaErrorCodes.HeldBack };
-        var held = await Eventually.ReadAsync(() => Jobs.ListAsync(request, Cancel), page => !page.Items.IsEmpty, "a job is held back");
+        var held = await Jobs.ListAsync(request, Cancel);
 
-        Assert.All(held.Items, job => Assert.True(job is { Attempts: 0 } && job.NextAttemptAt < job.EnqueuedAt.AddMinutes(30)));
-        await Task.WhenAll(jobs.Select(job => job.Saga.TerminateAsync(cancellationToken: Cancel)).Select(IgnoreEndedAsync));
+        Assert.Contains(held.Items, job => job.Id == last.Id);
+        Assert.All(held.Items, job => Assert.Equal((0, null), (job.Attempts, job.NextAttemptAt)));
+        await Task.WhenAll(jobs.Append(last).Select(job => job.Saga.TerminateAsync(cancellationToken: Cancel)).Select(IgnoreEndedAsync));
 
         static async Task IgnoreEndedAsync(Task ending)
         {
