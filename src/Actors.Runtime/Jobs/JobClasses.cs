@@ -86,7 +86,7 @@ internal sealed class JobClasses
             return [wrong.Message.Replace($"The step '{JobPlan.RunStep}'", "It", StringComparison.Ordinal)];
         }
 
-        // No released program has jobs, so they need not wait for the program to select these defaults.
+        // Jobs came with these defaults, so they have them whichever the program selects.
         job.Blueprint.UseSafeDefaults(shortensOutages);
         var name = job.Name;
         const string Rename = "Give each job an input of its own, and name it with [Job] if the names of two types are equal.";

@@ -68,6 +68,13 @@ internal static class JobStates
         return job.Place is not null || saga.AwaitsNotice();
     }
 
+    /// <summary>Whether it is a job whose time has come, and that waits in the queue until its lock has room.</summary>
+    public static bool WaitsInLane(SagaState saga, DateTimeOffset? now)
+    {
+        if (saga.Job?.Place is not { Lock: not null } || !saga.Phase().IsActive()) return false;
+        return saga.RetryAt is null || saga.RetryAt <= now;
+    }
+
     /// <summary>Raises the revision of a job if a write changes what its observers see.</summary>
     public static SagaState NoteRevision(RecordImage<SagaState> image, SagaState next)
     {

@@ -251,6 +251,7 @@ public sealed class JobQueueTests : IAsyncDisposable
         await Jobs.EnqueueManyAsync(new Reset(), "r", 3, new() { Delay = TimeSpan.FromHours(1) });
 
         _errands.EndAll();
+        await Jobs.UntilCountAsync(JobStatus.Succeeded, ClassLoad.WaitingMax + 5);
         await _host.AdvanceAsync(TimeSpan.FromHours(2));
 
         await Jobs.UntilCountAsync(JobStatus.Succeeded, ClassLoad.WaitingMax + 8);

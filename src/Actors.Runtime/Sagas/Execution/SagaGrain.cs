@@ -406,7 +406,7 @@ internal sealed class SagaGrain(
         : new SagaReply.Done(Describe(reply.Image.State!), reply.Created);
 
     private SagaDescription Describe(SagaState saga) => registry.PlanOf(saga) is { } plan
-        ? SagaDescriptions.Of(Key.Key, saga, plan) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
+        ? SagaDescriptions.Of(Key.Key, saga, plan, Committer.Now.Utc) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
         : SagaDescriptions.WithoutPlan(Key.Key, saga, registry.ExplainMissing(saga));
 
     private ImmutableArray<SagaCall> CallsOf(SagaState saga)

@@ -13,7 +13,8 @@ internal static class SagaDescriptions
     /// <param name="id">The saga's id.</param>
     /// <param name="state">The saga.</param>
     /// <param name="plan">Its plan, if this silo has it. It tells which steps can be in doubt.</param>
-    internal static SagaDescription Of(string id, SagaState state, SagaPlan? plan = null) => new()
+    /// <param name="now">The current time, if it is known. It tells whether a job still waits for its time.</param>
+    internal static SagaDescription Of(string id, SagaState state, SagaPlan? plan = null, DateTimeOffset? now = null) => new()
     {
         Definition = state.Definition,
         Id = id,
@@ -37,7 +38,7 @@ internal static class SagaDescriptions
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
         WaitsAfterRefusal = state.Phase() == SagaPhase.Delayed && state.IsAfterRefusal(),
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
-        WaitsFor = WaitReasonOf(state, plan),
+        WaitsFor = JobStates.WaitsInLane(state, now) ? SagaWaitReason.Lock : WaitReasonOf(state, plan),
         AwaitedSignal = AwaitedSignalOf(state, plan),
         AwaitedSignals = AwaitedSignalsOf(state, plan),
         Parent = state.Parent?.Saga,
@@ -93,7 +94,6 @@ internal static class SagaDescriptions
     {
         if (!state.Phase().IsActive()) return null;
         if (state.AwaitsNotice()) return state.AwaitedNews;
-        if (state is { Job.Place.Lock: not null, RetryAt: null }) return SagaWaitReason.Lock;
         if (state.LastError is not null) return SagaWaitReason.Retry;
         if (state.Phase() != SagaPhase.Waiting || plan is null) return null;
         return SagaPath.StepOf(plan, state.Step!).Do switch
