@@ -19,7 +19,10 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
     private volatile bool _hasBacklog;
 
     internal async Task<IReadOnlyList<DueRecord>> ScanAloneAsync(DueScan scan, CancellationToken cancellationToken)
-        => (await ReadAsync([scan], cancellationToken).ConfigureAwait(false))[0];
+    {
+        var found = await ReadAsync([scan], cancellationToken).ConfigureAwait(false);
+        return await CompleteAsync(scan, found[0], cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// The statement is sent after this call, so it sees every earlier commit. Scans of a backlog are sent alone: they are costly, and the
@@ -36,24 +39,26 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
     // Slot by slot, so that only due rows are read. Copies of other databases' rows would stay due, and fill the result.
     private static NpgsqlBatchCommand Compose(List<DueScan> scans, DatabaseLayout? layout)
     {
-        var isHeld = layout is null ? "" : $" and substr($5, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";
+        var isHeld = layout is null ? "" : $" and substr($6, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";
         var command = Sql.Command(
             $"""
             select q.ord, d.kind, d.key, d.due_at
-            from unnest($1, $2, $3, $4) with ordinality as q (first_slot, last_slot, ahead, rows_max, ord) cross join lateral (
+            from unnest($1, $2, $3, $4, $5) with ordinality as q (first_slot, last_slot, ahead, rows_max, slot_rows_max, ord)
+            cross join lateral (
                 select d.kind, d.key, d.due_at from generate_series(q.first_slot, q.last_slot) as s (slot) cross join lateral (
                     select r.kind, r.key, r.due_at from actors.record r
                     where r.slot = s.slot::smallint and r.due_at is not null
                         and r.due_at <= now() + q.ahead * interval '1 microsecond'{isHeld}
                         and (r.due_at <= now() or starts_with(r.kind, '{StoredKind.Early.Name}'))
-                    order by r.due_at limit q.rows_max) d
+                    order by r.due_at limit q.slot_rows_max) d
                 order by d.due_at limit q.rows_max) d
             order by d.due_at
             """,
             Column(scan => scan.Slots.First),
             Column(scan => scan.Slots.Last),
             Column(scan => scan.Ahead.Ticks / TimeSpan.TicksPerMicrosecond),
-            Column(scan => scan.Limit));
+            Column(scan => scan.Limit),
+            Column(scan => scan.SlotLimit));
         if (layout is not null) command.Parameters.Add(Sql.Text(layout.Held.ToBits()));
         return command;
 
@@ -63,7 +68,20 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
     private async Task<IReadOnlyList<DueRecord>?> TryShareAsync(DueScan scan, CancellationToken cancellationToken)
     {
         var (found, place) = Join(scan);
-        return (await found.WaitAsync(cancellationToken).ConfigureAwait(false))?[place];
+        if (await found.WaitAsync(cancellationToken).ConfigureAwait(false) is not { } shared) return null;
+        return await CompleteAsync(scan, shared[place], cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the slots that were cut short again, so that the result has the earliest records of all slots.</summary>
+    private async Task<IReadOnlyList<DueRecord>> CompleteAsync(DueScan scan, List<DueRecord> found, CancellationToken cancellationToken)
+    {
+        var slots = scan.FindSlotsCutShort(found);
+        if (slots.Count == 0) return found;
+
+        List<DueScan> scans = [.. slots.Select(slot => scan with { Slots = new SlotRange(slot, slot) })];
+        var again = await ReadAsync(scans, cancellationToken).ConfigureAwait(false);
+        var others = found.Where(record => !slots.Contains(record.Key.Slot));
+        return [.. others.Concat(again.SelectMany(records => records)).OrderBy(record => record.DueAt).Take(scan.Limit)];
     }
 
     private (Task<List<DueRecord>[]?> Found, int Place) Join(DueScan scan)
@@ -131,4 +149,32 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
 }
 
 /// <summary>The arguments of <see cref="IStoreDriver.ScanAheadAsync"/>.</summary>
-internal sealed record DueScan(SlotRange Slots, TimeSpan Ahead, int Limit);
+internal sealed record DueScan(SlotRange Slots, TimeSpan Ahead, int Limit)
+{
+    /// <summary>
+    /// How many rows are read of each slot. It is well above a slot's even share, so that chance seldom cuts a slot short. A single slot
+    /// gets the whole limit.
+    /// </summary>
+    internal int SlotLimit
+    {
+        get
+        {
+            var slots = Math.Max(1, Slots.Last - Slots.First + 1);
+            var share = (Limit / slots) + 1L;
+            return (int)Math.Min(Limit, (2 * share) + 4);
+        }
+    }
+
+    /// <summary>Returns the slots whose unread rows may belong in a result, which is in the order of due times.</summary>
+    internal HashSet<short> FindSlotsCutShort(IReadOnlyList<DueRecord> found)
+    {
+        if (SlotLimit == Limit) return [];
+
+        // A full result has no room for a row that is due no earlier than its last.
+        var roomBefore = found.Count == Limit ? found[^1].DueAt : DateTimeOffset.MaxValue;
+        var slots = found.GroupBy(record => record.Key.Slot)
+            .Where(slot => slot.Count() == SlotLimit)
+            .Where(slot => slot.Last().DueAt < roomBefore);
+        return [.. slots.Select(slot => slot.Key)];
+    }
+}
