@@ -55,8 +55,12 @@ internal sealed partial class SweeperGrain(
         if (store.IsPaused) return;
         var index = (int)this.GetPrimaryKeyLong();
 
+        // Records that wait to be woken are still due, so a scan would mostly find them again. One record is enough to measure the lag.
+        var queued = _waking.Count - _options.Concurrency;
+        var limit = queued > _options.RowsMax / 2 ? 1 : _options.RowsMax;
+
         // If a scan fails, the exception is thrown after the records of the other scans were woken.
-        var scans = store.ScanAhead(SlotRange.Split(_options.Sweepers)[index], _options.Ahead, _options.RowsMax, cancellationToken);
+        var scans = store.ScanAhead(SlotRange.Split(_options.Sweepers)[index], _options.Ahead, limit, cancellationToken);
         await Task.WhenAll(scans.Select(async scan =>
         {
             var due = await store.AskAsync(_ => scan);

@@ -53,6 +53,31 @@ public sealed class SweeperTests
         await UntilSweptAsync(healthy, key);
     }
 
+    [Fact]
+    public async Task A_sweeper_reads_one_record_while_many_wait_to_be_woken_and_all_afterwards()
+    {
+        await using var database = new HeldWakes();
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.UseDatabase(database),
+            silo =>
+            {
+                silo.Configuration["Actors:Sweeping:Period"] = "00:00:00.1";
+                silo.Configuration["Actors:Sweeping:Sweepers"] = "1";
+                silo.Configuration["Actors:Sweeping:RowsMax"] = "10";
+                silo.Configuration["Actors:Sweeping:Concurrency"] = "1";
+            });
+        try
+        {
+            await Eventually.HoldsAsync(() => database.LastLimit == 1);
+        }
+        finally
+        {
+            database.Released.SetResult();
+        }
+
+        await Eventually.HoldsAsync(() => database.LastLimit == 10);
+    }
+
     private static Task<Executed> PutAsync(ActorsTestHost host, string id, int ttlSeconds) => host.Client.Entities.ExecuteAsync(
         "document", id, "put", $$"""{"value":{},"ttlSeconds":{{ttlSeconds}}}""", cancellationToken: Cancel);
 
@@ -71,6 +96,32 @@ public sealed class SweeperTests
     {
         public override Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
             => Task.FromException<IReadOnlyList<DueRecord>>(new IOException("The database cannot be reached."));
+    }
+
+    /// <summary>Reports due documents, whose grains cannot read their rows until they are released.</summary>
+    private sealed class HeldWakes() : DatabaseDecorator(new MemoryDatabase(TimeProvider.System))
+    {
+        private const string Kind = "entity/document";
+
+        private volatile int _lastLimit;
+
+        internal TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal int LastLimit => _lastLimit;
+
+        public override Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
+        {
+            _lastLimit = limit;
+            var keys = Enumerable.Range(0, Released.Task.IsCompleted ? 0 : limit).Select(number => RecordKey.Create(Kind, $"k{number}"));
+            return Task.FromResult<IReadOnlyList<DueRecord>>([.. keys.Select(key => new DueRecord(key, DateTimeOffset.UtcNow))]);
+        }
+
+        public override async Task<IReadOnlyList<RecordSnapshot>> ReadAsync(
+            IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
+        {
+            if (keys.Any(key => key.Kind == Kind)) await Released.Task.WaitAsync(cancellationToken);
+            return await Inner.ReadAsync(keys, cancellationToken);
+        }
     }
 
     private sealed class SlowPurge() : DatabaseDecorator(new MemoryDatabase(TimeProvider.System))
