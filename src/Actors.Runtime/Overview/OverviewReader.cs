@@ -133,7 +133,7 @@ internal sealed class OverviewReader(
                 _ when !hasJobs => 0,
                 JobStatus.Succeeded => Sum(rows, WireNames.Of(SagaStatus.Completed)),
                 JobStatus.Cancelled => Sum(rows, WireNames.Of(SagaStatus.Compensated)) + Sum(rows, WireNames.Of(SagaStatus.Terminated)),
-                _ => await JobIndex.CountAsync(store, SagaSearch.Everything, status, CancellationToken.None),
+                _ => await _sagas.CountJobsAsync(status),
             };
         }
 

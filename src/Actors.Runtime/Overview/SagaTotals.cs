@@ -1,3 +1,4 @@
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -16,6 +17,8 @@ internal sealed class SagaTotals(StoreListings store, TimeProvider time)
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromMinutes(1);
 
+    private readonly BacklogCounts _backlog = new(store, time);
+
     private Ended? _ended;
     private Task<Ended>? _counting;
 
@@ -28,10 +31,14 @@ internal sealed class SagaTotals(StoreListings store, TimeProvider time)
             if (first.Sum(count => count.Count) < SmallStoreMax) return (first, null);
         }
 
-        var unfinished = await SagaCensusGrain.CountUnfinishedAsync(store);
+        var unfinished = await _backlog.CountUnfinishedAsync();
         var ended = await LatestEndedAsync();
         return ([.. unfinished, .. ended.Counts], ended.At);
     }
+
+    /// <summary>Counts the jobs of a status that is not final, by their tag.</summary>
+    internal Task<long> CountJobsAsync(JobStatus status)
+        => _backlog.CountAsync(SagaSearch.Everything with { Tag = SagaFacets.TagOfJobStatus(status) });
 
     /// <summary>Counts the sagas that have guessed a refusal. Their tag is in an index, so the others cost nothing.</summary>
     internal async Task<long> CountGuessesAsync()

@@ -12,7 +12,7 @@ namespace Actors.Sagas;
 [Alias("Actors.Sagas.ISagaCensusGrain")]
 internal interface ISagaCensusGrain : IGrainWithStringKey
 {
-    /// <summary>Returns counts that are at most 10 seconds old. Those of zero are left out.</summary>
+    /// <summary>Returns the <see cref="BacklogCounts"/> of at most 10 seconds ago. Those of zero are left out.</summary>
     [Alias("Count")]
     Task<ImmutableArray<UnfinishedSagas>> CountAsync(CancellationToken cancellationToken);
 }
@@ -34,7 +34,7 @@ internal sealed partial class SagaCensusGrain(StoreListings store, TimeProvider 
 
     private readonly CancellationTokenSource _deactivating = new();
     private readonly SharedReading<IReadOnlyList<StatusCount>> _counts = new(
-        () => CountUnfinishedAsync(store), _ => TimeSpan.FromSeconds(10), time);
+        new BacklogCounts(store, time).CountUnfinishedAsync, _ => TimeSpan.FromSeconds(10), time);
     private Task _indexing = Task.CompletedTask;
 
     public async Task<ImmutableArray<UnfinishedSagas>> CountAsync(CancellationToken cancellationToken)
@@ -47,19 +47,6 @@ internal sealed partial class SagaCensusGrain(StoreListings store, TimeProvider 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) => _deactivating.CancelAsync();
 
     public void Dispose() => _deactivating.Dispose();
-
-    /// <summary>Reads no saga that has ended.</summary>
-    internal static async Task<IReadOnlyList<StatusCount>> CountUnfinishedAsync(StoreListings store)
-    {
-        var counts = new List<StatusCount>();
-        foreach (var status in SagaSearch.Unfinished)
-        {
-            var query = SagaSearch.Everything with { Status = WireNames.Of(status) };
-            counts.AddRange(await store.AskAsync(one => one.CountByStatusAsync(query, CancellationToken.None)));
-        }
-
-        return counts;
-    }
 
     private async Task IndexAsync(CancellationToken deactivating)
     {

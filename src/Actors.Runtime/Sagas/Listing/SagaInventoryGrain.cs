@@ -71,6 +71,8 @@ internal sealed partial class SagaInventoryGrain(
     private static readonly TimeSpan RestPerRow = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RestPerRowIfStranded = TimeSpan.FromMilliseconds(1);
 
+    private readonly BacklogCounts _backlog = new(store, time);
+
     private CancellationTokenSource _obsolete = new();
     private HashSet<SagaVersion> _classes = [];
     private SagaInventory? _current;
@@ -127,7 +129,7 @@ internal sealed partial class SagaInventoryGrain(
     private void Begin()
     {
         if (_current is { IsComplete: true }) _previous = _current;
-        _current = new SagaInventory(store, catalog, time);
+        _current = new SagaInventory(store, catalog, _backlog, time);
         _counting = CountAsync(_current, _obsolete.Token);
     }
 
