@@ -21,7 +21,15 @@ internal static class JobLoad
     }
 
     /// <summary>All that a job does.</summary>
-    internal static void Arrive(Guid id)
+    internal static Task ArriveAsync(Guid id)
+    {
+        BacklogLoad.Arrive();
+        Answer(id);
+        return BacklogLoad.End;
+    }
+
+    /// <summary>Ends the wait of a caller, if there is one.</summary>
+    internal static void Answer(Guid id)
     {
         if (Waiting.TryRemove(id, out var caller)) caller.SetResult();
     }
@@ -33,7 +41,9 @@ internal static class JobLoad
         app.MapPost("/load/{callers}/{milliseconds}", (int callers, int milliseconds) => LoadAsync(caller, callers, milliseconds));
         await app.StartAsync();
         var ready = DateTimeOffset.UtcNow;
-        await caller.CallAsync();
+
+        // A first job would wait behind the backlog.
+        if (BacklogLoad.Case is null) await caller.CallAsync();
         Console.WriteLine($"started {ready.UtcTicks} {DateTimeOffset.UtcNow.UtcTicks}");
         await app.WaitForShutdownAsync();
     }
@@ -42,10 +52,12 @@ internal static class JobLoad
     {
         var compiled = JitInfo.GetCompiledMethodCount();
         var phase = await Phase.RunAsync([.. Enumerable.Repeat(caller, callers)], TimeSpan.FromMilliseconds(milliseconds));
+        var side = Side.Of([phase]);
         return new
         {
             phase.Rate,
-            Side.Of([phase]).P50,
+            side.P50,
+            side.P99,
             Jobs = phase.Latencies.Count,
             Compilations = JitInfo.GetCompiledMethodCount() - compiled,
         };

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Actors.Benchmarks.Backlogs;
 using Actors.Benchmarks.Locking;
 using Actors.Benchmarks.Peers;
 using Actors.Benchmarks.Requests;
@@ -19,6 +20,12 @@ internal sealed record BenchOptions
           --records <n>   the size of the large store of pages (default 3000000), or queries, backup or memory (1000000), 60000 to 30000000
           --only jobs     one application with Actors, Wolverine and Hangfire; or one of its lines: job-start, job-idle, job-rate;
                           takes --no-peers, and --against with another build of WithActors
+          --only backlog  a backlog in that application, and with Quartz; or one of its lines: backlog-waiting, backlog-drain,
+                          backlog-callers; takes --seconds, --no-peers, --against and these:
+          --backlog <n>   the number of jobs, timers or sagas, 1000 to 10000000 (default 100000)
+          --warm-up <n>   the seconds before each window, 1 to 600 (default 20)
+          --sides <list>  some of actors,hangfire,wolverine,quartz
+          --cases <list>  some of the limits concurrency,rate,hold, or of the overdue timers,sagas
           --only saga-locks  --waiters <n> sagas wait for one lock, 1 to 100000 (default 10000)
           --only overload what a silo finishes while it is offered four times its peak; takes --against and --work too
           --only saga-silos  what a command and a saga cost on one silo and on three; takes --against; needs redis-server
@@ -63,6 +70,14 @@ internal sealed record BenchOptions
     internal bool JobIdle => Only is "jobs" or "job-idle";
 
     internal bool JobRate => Only is "jobs" or "job-rate";
+
+    internal bool BacklogWaiting => Only is "backlog" or "backlog-waiting";
+
+    internal bool BacklogDrain => Only is "backlog" or "backlog-drain";
+
+    internal bool BacklogCallers => Only is "backlog" or "backlog-callers";
+
+    internal BacklogOptions Backlog { get; private init; } = new();
 
     internal bool Timers => Only is "timers";
 
@@ -152,6 +167,17 @@ internal sealed record BenchOptions
             => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "jobs" or "job-start" or "job-idle" or "job-rate", .. var rest]
             => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--only", "backlog" or "backlog-waiting" or "backlog-drain" or "backlog-callers", .. var rest]
+            => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--backlog", var text, .. var rest]
+            when int.TryParse(text, CultureInfo.InvariantCulture, out var size) && size is >= 1000 and <= 10_000_000
+            => Parse(rest)?.WithBacklog(backlog => backlog with { Size = size }),
+        ["--warm-up", var text, .. var rest] when int.TryParse(text, CultureInfo.InvariantCulture, out var warmUp) && warmUp is >= 1 and <= 600
+            => Parse(rest)?.WithBacklog(backlog => backlog with { WarmUp = TimeSpan.FromSeconds(warmUp) }),
+        ["--sides", var list, .. var rest] when BacklogOptions.Choose(list, BacklogOptions.AllSides) is { } sides
+            => Parse(rest)?.WithBacklog(backlog => backlog with { Sides = sides }),
+        ["--cases", var list, .. var rest] when BacklogOptions.Choose(list, [.. BacklogOptions.Limits, .. BacklogOptions.DueWork]) is { } cases
+            => Parse(rest)?.WithBacklog(backlog => backlog with { Cases = cases }),
         ["--only", "overload" or "cold", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,
         ["--only", "requests", .. var rest] => Parse(rest) is { } options ? options with { Only = "requests" } : null,
@@ -163,6 +189,8 @@ internal sealed record BenchOptions
             => Parse(rest) is { } options ? options with { Length = TimeSpan.FromSeconds(seconds) } : null,
         _ => null,
     };
+
+    private BenchOptions WithBacklog(Func<BacklogOptions, BacklogOptions> change) => this with { Backlog = change(Backlog) };
 
     private static RequestWork[]? ReadWork(string list)
     {

@@ -4,11 +4,7 @@ namespace Actors.Benchmarks.Apps;
 
 internal sealed class PingJob : IJob<Ping>
 {
-    public Task RunAsync(Ping input, JobContext job, CancellationToken cancellationToken)
-    {
-        JobLoad.Arrive(input.Id);
-        return Task.CompletedTask;
-    }
+    public Task RunAsync(Ping input, JobContext job, CancellationToken cancellationToken) => JobLoad.ArriveAsync(input.Id);
 }
 
 internal sealed record Ping(Guid Id);

@@ -2,5 +2,5 @@ namespace Actors.Benchmarks.Apps;
 
 public static class PingJob
 {
-    public static void Run(Guid id) => JobLoad.Arrive(id);
+    public static void Run(Guid id) => JobLoad.ArriveAsync(id).GetAwaiter().GetResult();
 }

@@ -11,4 +11,11 @@ builder.Services.AddHangfire(hangfire => hangfire.UsePostgreSqlStorage(
     new PostgreSqlStorageOptions { EnableLongPolling = true }));
 builder.Services.AddHangfireServer(server => server.WorkerCount = JobLoad.Workers);
 var app = builder.Build();
-await JobLoad.RunAsync(app, id => Task.FromResult(app.Services.GetRequiredService<IBackgroundJobClient>().Enqueue(() => PingJob.Run(id))));
+BacklogLoad.Map(app, StoreAsync);
+await JobLoad.RunAsync(app, id => StoreAsync(id, TimeSpan.Zero));
+
+Task StoreAsync(Guid id, TimeSpan delay)
+{
+    var jobs = app.Services.GetRequiredService<IBackgroundJobClient>();
+    return Task.FromResult(delay > TimeSpan.Zero ? jobs.Schedule(() => PingJob.Run(id), delay) : jobs.Enqueue(() => PingJob.Run(id)));
+}

@@ -2,7 +2,7 @@ namespace Actors.Benchmarks.Apps;
 
 public static class PingHandler
 {
-    public static void Handle(Ping ping) => JobLoad.Arrive(ping.Id);
+    public static Task Handle(Ping ping) => JobLoad.ArriveAsync(ping.Id);
 }
 
 public sealed record Ping(Guid Id);

@@ -12,7 +12,7 @@ namespace Actors.Benchmarks.Jobs;
 /// <param name="program">The path of its assembly.</param>
 internal sealed partial class JobApp(string name, string program) : ServerProcess("app")
 {
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromMinutes(15) };
     private readonly Dictionary<string, string> _variables = [];
     private PostgresServer? _postgres;
     private int _starts;
@@ -32,14 +32,22 @@ internal sealed partial class JobApp(string name, string program) : ServerProces
     internal static JobApp In(string folder)
         => new(new DirectoryInfo(folder).Name, Path.GetFullPath(Path.Combine(folder, "WithActors.dll")));
 
-    /// <summary>Starts it once, so that later starts find its tables.</summary>
-    internal async Task PrepareAsync(PostgresServer postgres, CancellationToken cancellationToken)
+    /// <param name="postgres">Its database server.</param>
+    /// <param name="backlogCase">The case of a line about backlogs, or null.</param>
+    internal void Configure(PostgresServer postgres, string? backlogCase)
     {
         _postgres = postgres;
+        if (backlogCase is not null) _variables["Backlog"] = backlogCase;
         _variables["ASPNETCORE_URLS"] = $"http://127.0.0.1:{Port}";
         _variables["Actors__Silo__Port"] = $"{LoopbackPorts.Next()}";
         _variables["Actors__Silo__GatewayPort"] = $"{LoopbackPorts.Next()}";
         _variables["ConnectionStrings__postgres"] = postgres.ConnectionString;
+    }
+
+    /// <summary>Starts it once, so that later starts find its tables.</summary>
+    internal async Task PrepareAsync(PostgresServer postgres, CancellationToken cancellationToken)
+    {
+        Configure(postgres, backlogCase: null);
         await TimeStartAsync(cancellationToken);
         await StopAsync(cancellationToken);
     }
@@ -68,17 +76,37 @@ internal sealed partial class JobApp(string name, string program) : ServerProces
 
     internal async Task<JobRound> LoadAsync(int callers, TimeSpan length, CancellationToken cancellationToken)
     {
-        var address = new Uri($"http://127.0.0.1:{Port}/load/{callers}/{(int)length.TotalMilliseconds}");
-        using var response = await _http.PostAsync(address, content: null, cancellationToken);
-        if (!response.IsSuccessStatusCode) throw new InvalidOperationException($"{name} has failed:\n{Output}");
+        using var response = await PostAsync($"load/{callers}/{(int)length.TotalMilliseconds}", cancellationToken);
         return (await response.Content.ReadFromJsonAsync<JobRound>(cancellationToken))!;
     }
+
+    /// <summary>Lets it store a job, a timer or a saga, and returns its id.</summary>
+    internal async Task<Guid> StoreAsync(TimeSpan delay, CancellationToken cancellationToken)
+    {
+        var id = Guid.NewGuid();
+        using var response = await PostAsync($"store/{id}/{(int)delay.TotalMilliseconds}", cancellationToken);
+        return id;
+    }
+
+    /// <summary>Returns its "arrivals", or the bytes of its live "heap".</summary>
+    internal Task<long> ReadAsync(string figure, CancellationToken cancellationToken)
+        => _http.GetFromJsonAsync<long>(AddressOf(figure), cancellationToken);
 
     protected override IReadOnlyList<string> Command() => ["dotnet", program];
 
     // Requests would take processor time from the start that is measured.
     protected override Task<bool> AnswersAsync(CancellationToken cancellationToken)
         => Task.FromResult(StartedLine().Count(Output) == _starts);
+
+    private Uri AddressOf(string path) => new($"http://127.0.0.1:{Port}/{path}");
+
+    private async Task<HttpResponseMessage> PostAsync(string path, CancellationToken cancellationToken)
+    {
+        var response = await _http.PostAsync(AddressOf(path), content: null, cancellationToken);
+        if (response.IsSuccessStatusCode) return response;
+        response.Dispose();
+        throw new InvalidOperationException($"{name} has failed:\n{Output}");
+    }
 
     [GeneratedRegex(@"started (?<ready>\d+) (?<job>\d+)")]
     private static partial Regex StartedLine();
@@ -91,4 +119,4 @@ internal sealed record AppStart(double Ready, double FirstJob);
 internal sealed record AppCost(double App, double Database);
 
 /// <summary>What an application reports about a span of load.</summary>
-internal sealed record JobRound(double Rate, TimeSpan P50, int Jobs, long Compilations);
+internal sealed record JobRound(double Rate, TimeSpan P50, TimeSpan P99, int Jobs, long Compilations);
