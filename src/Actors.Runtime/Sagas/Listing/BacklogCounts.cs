@@ -28,7 +28,8 @@ internal sealed class BacklogCounts(StoreListings store, TimeProvider time)
         {
             // With a status, the store applies the cap to each kind.
             var query = SagaSearch.Everything with { Status = WireNames.Of(status) };
-            foreach (var capped in await store.AskAsync(one => one.CountByStatusAsync(query with { CountMax = Cap }, CancellationToken.None)))
+            var kinds = await store.AskAsync(one => one.CountByStatusAsync(query with { CountMax = Cap }, CancellationToken.None));
+            foreach (var capped in kinds)
             {
                 counts.Add(capped with { Count = await CompleteAsync(query.In(capped.Kind), capped.Count) });
             }
