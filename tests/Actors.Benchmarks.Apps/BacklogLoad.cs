@@ -12,7 +12,7 @@ internal static class BacklogLoad
     /// <summary>Null unless the application serves such a line.</summary>
     internal static string? Case { get; } = Environment.GetEnvironmentVariable("Backlog");
 
-    /// <summary>What a job waits for before it ends. Behind a limit on running jobs, it keeps its place until the application stops.</summary>
+    /// <summary>When a job ends. Behind a limit on running jobs, it keeps its place until the application stops.</summary>
     internal static Task End { get; } = Case is "concurrency" or "hold" ? Stopping.Task : Task.CompletedTask;
 
     /// <summary>Counts a job, a timer or a saga that has run.</summary>

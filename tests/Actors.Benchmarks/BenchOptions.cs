@@ -77,6 +77,8 @@ internal sealed record BenchOptions
 
     internal bool BacklogCallers => Only is "backlog" or "backlog-callers";
 
+    internal bool HasBacklog => BacklogWaiting || BacklogDrain || BacklogCallers;
+
     internal BacklogOptions Backlog { get; private init; } = new();
 
     internal bool Timers => Only is "timers";
@@ -172,11 +174,13 @@ internal sealed record BenchOptions
         ["--backlog", var text, .. var rest]
             when int.TryParse(text, CultureInfo.InvariantCulture, out var size) && size is >= 1000 and <= 10_000_000
             => Parse(rest)?.WithBacklog(backlog => backlog with { Size = size }),
-        ["--warm-up", var text, .. var rest] when int.TryParse(text, CultureInfo.InvariantCulture, out var warmUp) && warmUp is >= 1 and <= 600
+        ["--warm-up", var text, .. var rest]
+            when int.TryParse(text, CultureInfo.InvariantCulture, out var warmUp) && warmUp is >= 1 and <= 600
             => Parse(rest)?.WithBacklog(backlog => backlog with { WarmUp = TimeSpan.FromSeconds(warmUp) }),
         ["--sides", var list, .. var rest] when BacklogOptions.Choose(list, BacklogOptions.AllSides) is { } sides
             => Parse(rest)?.WithBacklog(backlog => backlog with { Sides = sides }),
-        ["--cases", var list, .. var rest] when BacklogOptions.Choose(list, [.. BacklogOptions.Limits, .. BacklogOptions.DueWork]) is { } cases
+        ["--cases", var list, .. var rest]
+            when BacklogOptions.Choose(list, [.. BacklogOptions.Limits, .. BacklogOptions.DueWork]) is { } cases
             => Parse(rest)?.WithBacklog(backlog => backlog with { Cases = cases }),
         ["--only", "overload" or "cold", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,

@@ -43,7 +43,7 @@ else if (options.Scale) await ScaleBench.RunAsync(options.Length, interrupted.To
 else if (options.Node) await RunNodesAsync(interrupted.Token);
 else if (options.Cold) await ColdLines.RunAsync(options, interrupted.Token);
 else if (options.JobStart || options.JobIdle || options.JobRate) await JobBench.RunAsync(options, interrupted.Token);
-else if (options.BacklogWaiting || options.BacklogDrain || options.BacklogCallers) await new BacklogLines(options, interrupted.Token).RunAsync();
+else if (options.HasBacklog) await new BacklogLines(options, interrupted.Token).RunAsync();
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.RateLimits) return await RateLimitBench.RunAsync(options, interrupted.Token) ? 0 : 1;

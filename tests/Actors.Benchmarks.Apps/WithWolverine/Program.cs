@@ -12,7 +12,7 @@ builder.UseWolverine(wolverine =>
     {
         // By default, it takes one small batch of scheduled messages every few seconds.
         wolverine.Durability.ScheduledJobPollingTime = TimeSpan.FromMilliseconds(500);
-        wolverine.Durability.RecoveryBatchSize = 2500;
+        wolverine.Durability.RecoveryBatchSize = 5000;
     }
 });
 var app = builder.Build();

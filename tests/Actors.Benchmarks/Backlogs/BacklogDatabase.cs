@@ -17,7 +17,8 @@ internal sealed class BacklogDatabase(PostgresServer server) : IAsyncDisposable
     internal async Task KeepOriginalAsync(CopiedTable[] tables, CancellationToken cancellationToken)
     {
         _tables = tables;
-        var statements = tables.Select((table, i) => $"create temp table original_{i} as select * from {table.Name} where {table.Condition}");
+        var statements = tables.Select(
+            (table, i) => $"create temp table original_{i} as select * from {table.Name} where {table.Condition}");
         await ExecuteAsync($"begin isolation level repeatable read; {string.Join("; ", statements)}; commit", cancellationToken);
         var rows = await ReadAsync<long>("select count(*) from original_0", cancellationToken);
         if (rows != 1) throw new InvalidOperationException($"The original has {rows} rows in {tables[0].Name}, instead of one.");
@@ -56,7 +57,8 @@ internal sealed class BacklogDatabase(PostgresServer server) : IAsyncDisposable
     /// <summary>Returns the rows that were inserted, updated or deleted so far, and the bytes of the write-ahead log.</summary>
     internal async Task<(long Rows, long LogBytes)> ReadWritesAsync(CancellationToken cancellationToken)
     {
-        var rows = await ReadAsync<long>("select sum(n_tup_ins + n_tup_upd + n_tup_del)::bigint from pg_stat_user_tables", cancellationToken);
+        var rows = await ReadAsync<long>(
+            "select sum(n_tup_ins + n_tup_upd + n_tup_del)::bigint from pg_stat_user_tables", cancellationToken);
         return (rows, await ReadAsync<long>("select (pg_current_wal_insert_lsn() - '0/0')::bigint", cancellationToken));
     }
 

@@ -20,7 +20,7 @@ internal sealed class BacklogLines(BenchOptions options, CancellationToken cance
         Print($"A backlog of {options.Backlog.Size:N0}, measured for {options.Length.TotalSeconds} s");
         if (options.BacklogWaiting)
         {
-            Print($"| waiting | behind | more live heap, MB | row writes/s | without | WAL, kB/s | without | % of a core | without | jobs/s |");
+            Print($"| waiting | behind | more heap, MB | row writes/s | without | WAL, kB/s | without | CPU, % | without | jobs/s |");
             Print($"|---|---|---:|---:|---:|---:|---:|---:|---:|---:|");
             await RunRowsAsync(BacklogOptions.Limits.Intersect(options.Backlog.Cases), WaitAsync);
         }
@@ -47,7 +47,7 @@ internal sealed class BacklogLines(BenchOptions options, CancellationToken cance
         _ => library is "Actors",
     };
 
-    private static void Print(params ReadOnlySpan<FormattableString> parts)
+    private static void Print(params FormattableString[] parts)
     {
         foreach (var part in parts) Console.Write(part.ToString(CultureInfo.InvariantCulture));
         Console.WriteLine();
