@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using Actors.Testing;
 using Actors.Tests.Sagas;
 using Actors.Tests.Support;

@@ -1,6 +1,5 @@
 using Actors.Commands;
 using Actors.Sagas;
-using Actors.Sagas.Definitions;
 
 namespace Actors.Tests.Sagas;
 

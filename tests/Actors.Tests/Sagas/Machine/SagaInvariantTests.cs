@@ -1,6 +1,5 @@
 using Actors.Records;
 using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using static Actors.Tests.Sagas.SagaRows;
 
 namespace Actors.Tests.Sagas;

@@ -1,6 +1,5 @@
 using Actors.Commands;
 using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using Actors.Testing;
 using Actors.Tests.Security;
 using Actors.Tests.Support;
