@@ -124,7 +124,7 @@ public sealed class UnreliableServiceTests : IAsyncDisposable
         ];
         return new { input = new { }, steps };
 
-        object Post(string action) => new { url = _host.Url + "/sagas/{{id}}/" + action };
+        object Post(string action) => new { url = _host.Url + "/sagas/{{id}}/" + action, refusedStatuses = (int[])[422] };
     }
 
     private Task<JsonElement> SubscribeAsync(string name, int edition, object to)
