@@ -17,7 +17,8 @@ internal sealed record JobLimiters(JobRoom Room, JobSlots Slots, PermitQueues Pe
 /// <param name="ownClass">The job's class; null if this build lacks it.</param>
 /// <param name="silo">What the silo's jobs share.</param>
 /// <param name="onQueued">Is called when the job is in the queue, and this activation has nothing left to do.</param>
-internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, Action onQueued) : IDisposable
+/// <param name="isLeaving">Whether this activation ends when its calls have.</param>
+internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, Action onQueued, Func<bool> isLeaving) : IDisposable
 {
     private const string NoSlot = "It waits until fewer jobs run. To run more at once, raise their ConcurrencyMax.";
 
@@ -119,6 +120,9 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
         // The driver goes on, for example after it has got its lock.
         if (_isDriving && context.Saga.Phase().HasDriver()) return true;
         if (context.Now.IsPaused) return false;
+
+        // A call that was under way can wake the job. The end of the activation would then cut its attempt off.
+        if (isLeaving()) return false;
 
         _ticket ??= Room.TryAdmit(ownClass, id, IsPulled);
         if (_ticket is null) return false;

@@ -38,7 +38,7 @@ internal sealed class SagaTotals(StoreListings store, TimeProvider time)
 
     /// <summary>Counts the jobs of a status that is not final, by their tag.</summary>
     internal Task<long> CountJobsAsync(JobStatus status)
-        => _backlog.CountAsync(SagaSearch.Everything with { Tag = SagaFacets.TagOfJobStatus(status) });
+        => _backlog.CountAsync(SagaSearch.Everything with { Tag = JobIndex.TagOf(status) });
 
     /// <summary>Counts the sagas that have guessed a refusal. Their tag is in an index, so the others cost nothing.</summary>
     internal async Task<long> CountGuessesAsync()

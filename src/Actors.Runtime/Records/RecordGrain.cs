@@ -25,6 +25,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     private RecordCell<TState>? _cell;
     private IGrainTimer? _retirement;
+    private TaskCompletionSource? _moving;
     private int _observers;
     private bool _isLeaving;
 
@@ -35,6 +36,9 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     /// <summary>From now on, Orleans refuses timers.</summary>
     protected bool IsDeactivating { get; private set; }
+
+    /// <summary>Whether the activation ends as soon as its calls have, so that it should begin no long work.</summary>
+    protected bool IsLeaving => _isLeaving || IsDeactivating;
 
     /// <summary>Whether the record is loaded even while the silo is short of memory, because leases depend on it.</summary>
     protected virtual bool IsEssential => true;
@@ -114,12 +118,23 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     /// <summary>Ends the activation, and has the next one made on another silo. Otherwise its observers would bring it back.</summary>
     private protected void MoveTo(SiloAddress silo)
     {
-        if (_isLeaving || IsDeactivating) return;
+        if (IsLeaving) return;
         _isLeaving = true;
         RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
         MigrateOnIdle();
         RequestContext.Remove(IPlacementDirector.PlacementHintKey);
+        _moving?.TrySetResult();
         _cell?.Signal.Raise();
+    }
+
+    /// <summary>Waits for a task as an observer: the activation does not retire meanwhile, and a move ends the wait.</summary>
+    private protected async Task WatchAsync(Task awaited, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        if (_isLeaving) return;
+        _moving ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _observers++;
+        await WaitUpToAsync(Task.WhenAny(awaited, _moving.Task), wait, cancellationToken);
+        _observers--;
     }
 
     /// <summary>Ends the activation now, or soon after its last observer has gone.</summary>

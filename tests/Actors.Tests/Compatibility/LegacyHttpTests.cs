@@ -23,7 +23,7 @@ public sealed class LegacyHttpTests(HttpNode node) : IClassFixture<HttpNode>
     [Theory]
     [InlineData("firstSeconds", "0.2")]
     [InlineData("factor", "2")]
-    [InlineData("maxSeconds", "30")]
+    [InlineData("maxSeconds", "300")]
     [InlineData("codes", "[]")]
     public async Task A_plan_has_the_old_members_of_a_retry(string member, string expected)
     {

@@ -5,6 +5,7 @@ using Actors.Clustering;
 using Actors.Entities;
 using Actors.Hosting;
 using Actors.Input;
+using Actors.Jobs;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Locks;
@@ -42,6 +43,7 @@ public sealed partial class SettingReferenceTests
         ("Actors:Entities", new EntityOptions()),
         ("Actors:Entities:Types:{type}", new EntityTypeOptions()),
         ("Actors:Http", new ActorsHttpOptions()),
+        ("Actors:Jobs", new JobQueueOptions()),
         ("Actors:Leaders", new LeaderOptions()),
         ("Actors:Leaders:Partitions", new PartitionOptions()),
         ("Actors:Locks", new LockOptions()),

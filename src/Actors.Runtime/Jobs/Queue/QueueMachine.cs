@@ -95,6 +95,9 @@ internal static class QueueMachine
         if (route.IsPulled) return DueChange.In(ahead + Backstop + spread);
         if (ahead > TimeSpan.Zero) return DueChange.In(ahead);
 
+        // Other jobs wait for its lock.
+        if (SagaHolds.Live(job).Any()) return DueChange.In(PollMin);
+
         // The longer a job has waited, the less often a sweeper offers it to a silo.
         var waited = -untilPlace;
         return DueChange.In(TimeSpan.FromTicks(Math.Clamp(waited.Ticks / 4, PollMin.Ticks, PollMax.Ticks)));

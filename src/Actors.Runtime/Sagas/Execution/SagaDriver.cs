@@ -29,6 +29,7 @@ internal sealed class SagaDriver(
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Task _run = Task.CompletedTask;
+    private TaskCompletionSource? _budgeted;
     private CancellationTokenSource? _delay;
     private long _reportedVersion;
     private bool _hasChanged;
@@ -107,6 +108,9 @@ internal sealed class SagaDriver(
         {
             _isWaking = false;
         }
+
+        // The sweeper waits with the saga. Otherwise it would load a backlog faster than the budget lets it run.
+        if (_budgeted is { } budgeted) await budgeted.Task;
     }
 
     /// <summary>Stops waiting for the current calls, and hands the saga over to the next activation.</summary>
@@ -272,10 +276,24 @@ internal sealed class SagaDriver(
     /// <summary>Waits for the silo's budget of background work, and then runs the round that the saga is at by then.</summary>
     private async Task<MachineReply> CallInBackgroundAsync(SagaBlueprint blueprint, SagaLimits limits)
     {
-        using var permit = await limits.EnterBackgroundAsync(_stopping.Token);
+        using var permit = await EnterBudgetAsync(limits);
         var reply = await FindNextAsync(blueprint.Plan);
         if (reply.Action is not SagaAction.Call call) return reply;
         return await _rounds.RunAsync(blueprint, reply.Image.State!, call.Attempt, _stopping.Token);
+    }
+
+    private async Task<IDisposable> EnterBudgetAsync(SagaLimits limits)
+    {
+        var budgeted = _budgeted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            return await limits.EnterBackgroundAsync(_stopping.Token);
+        }
+        finally
+        {
+            _budgeted = null;
+            budgeted.SetResult();
+        }
     }
 
     private async Task<MachineReply> DelayAsync(SagaPlan plan, TimeSpan delay)

@@ -43,9 +43,6 @@ internal sealed class SagaGrain(
     private SagaCommitter? _committer;
     private SagaDriver? _driver;
     private DutyRunner? _duties;
-    private JobTurn? _turn;
-    private TaskCompletionSource? _moving;
-    private int _awaiters;
     private int _calls;
 
     public string Process { get; } = local.SiloAddress.ToParsableString();
@@ -58,14 +55,11 @@ internal sealed class SagaGrain(
 
     protected override bool IsEssential => false;
 
-    protected override bool IsSpent => IsOver || IsOnlyWaiting;
+    protected override bool IsSpent => IsOver || (!IsDriving && JobStates.IsWaiting(Committer.Saga));
 
     protected override bool IsKeptAwake => _calls > 0;
 
     private bool IsOver => Committer.Saga.Phase() is SagaPhase.Absent or SagaPhase.Ended;
-
-    /// <summary>Whether it is a job that waits in the queue or for its lock, and no call waits for its end.</summary>
-    private bool IsOnlyWaiting => _awaiters == 0 && !IsDriving && JobStates.IsWaiting(Committer.Saga);
 
     /// <summary>The saga's definition; null if there is no saga, or this build cannot execute it.</summary>
     private SagaBlueprint? Blueprint => Committer.Saga is { } saga ? registry.BlueprintOf(saga) : null;
@@ -116,7 +110,7 @@ internal sealed class SagaGrain(
     public void Dispose()
     {
         _driver?.Dispose();
-        _turn?.Dispose();
+        _committer?.Turn?.Dispose();
     }
 
     public override async Task WakeAsync(CancellationToken cancellationToken)
@@ -126,7 +120,7 @@ internal sealed class SagaGrain(
         RequestContext.Remove(IPlacementDirector.PlacementHintKey);
         if (puller is not null && !puller.Equals(local.SiloAddress))
         {
-            if (Committer.Saga?.Job?.Place is not null) Move(puller);
+            if (Committer.Saga?.Job?.Place is not null) MoveTo(puller);
             else await Committer.ConfirmAsync();
             return;
         }
@@ -134,7 +128,7 @@ internal sealed class SagaGrain(
         await Task.WhenAll(Duties.RunAsync(), Driver.WakeAsync());
 
         // The queue has the job, so this activation is outdated if it has not taken it.
-        if (puller is not null && _turn?.DeclinePull() is true) await Committer.ConfirmAsync();
+        if (puller is not null && Committer.Turn?.DeclinePull() is true) await Committer.ConfirmAsync();
     }
 
     public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
@@ -181,15 +175,8 @@ internal sealed class SagaGrain(
 
     public async Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken)
     {
-        if (!IsOver)
-        {
-            _moving ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _awaiters++;
-            await WaitUpToAsync(Task.WhenAny(Driver.Ended, _moving.Task), wait < WaitMax ? wait : WaitMax, cancellationToken);
-            _awaiters--;
-            RetireIfSpent();
-        }
-
+        if (!IsOver) await WatchAsync(Driver.Ended, wait < WaitMax ? wait : WaitMax, cancellationToken);
+        RetireIfSpent();
         return await DescribeAsync(withCalls: false, cancellationToken);
     }
 
@@ -293,26 +280,17 @@ internal sealed class SagaGrain(
 
         var start = new StartReader(Key.Key, blueprint, registry, _options)
             .Read(request, signal, Committer.Saga, Committer.Now.Utc, child);
-        var reply = await Committer.CommitOrConfirmAsync(context => start.Refusal is null || context.Image.Exists
-            ? Start(context with { KnownPlan = blueprint.Plan })
-            : SagaDecisions.Refuse(context.Image, start.Refusal));
+        var reply = await Committer.CommitOrConfirmAsync(context => start.Decide(context, blueprint, registry));
         if (reply.Created)
         {
             SagaInstruments.Started(Definition);
             if (blueprint is MissingJobBlueprint) jobSilos.WarnOfMissingClass(Definition, Key.Key);
-            if (reply.Image.State!.Job?.Place is null) Driver.Drive();
+            if (!JobStates.IsWaiting(reply.Image.State)) Driver.Drive();
         }
 
         // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.
         var saga = reply.Image.State;
         return ReplyOf(reply with { Created = (saga?.CallerNonce ?? saga?.Start) == start.Origin.Nonce });
-
-        SagaDecision Start(DecisionContext context)
-        {
-            var started = SagaMachine.Start(context, start.Request, start.InputHash, start.Origin);
-            if (blueprint is not MissingJobBlueprint || started.Next is not { } job) return started;
-            return JobMachine.AwaitClass(context, started, registry.ExplainMissing(job));
-        }
     }
 
     /// <summary>Returns the blueprint for a job whose class no silo has; null if the job is to be refused.</summary>
@@ -321,7 +299,7 @@ internal sealed class SagaGrain(
     {
         if (await jobSilos.FindOtherAsync(Definition, cancellationToken) is { } silo)
         {
-            Move(silo);
+            MoveTo(silo);
             throw RecordFaults.Fenced(Key, "it moves to a silo that has the job's class");
         }
 
@@ -331,18 +309,7 @@ internal sealed class SagaGrain(
     }
 
     private void BecomeJob()
-        => Committer.Turn = _turn ??= new JobTurn(Key.Key, registry.Jobs.Find(Definition), jobLimiters, onQueued: LeaveIfUnused);
-
-    private void LeaveIfUnused()
-    {
-        if (_awaiters == 0) LeaveIfUnobserved();
-    }
-
-    private void Move(SiloAddress silo)
-    {
-        MoveTo(silo);
-        _moving?.TrySetResult();
-    }
+        => Committer.Turn ??= new JobTurn(Key.Key, registry.Jobs.Find(Definition), jobLimiters, LeaveIfUnobserved, () => IsLeaving);
 
     private async Task<SagaReply> SignalAsync(SignalSaga request, string? remark)
     {

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Actors.Jobs;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Security;
@@ -67,4 +68,16 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
 /// <param name="InputHash">The hash of the input as it was sent. For an existing saga, only that is compared.</param>
 /// <param name="Origin">What a new saga keeps of the call.</param>
 /// <param name="Refusal">Why no new saga can start with this input and signal, or null.</param>
-internal readonly record struct ReadStart(StartSaga Request, string InputHash, SagaOrigin Origin, Refusal? Refusal);
+internal readonly record struct ReadStart(StartSaga Request, string InputHash, SagaOrigin Origin, Refusal? Refusal)
+{
+    /// <summary>Starts the saga, finds the one that was started before, or refuses the start.</summary>
+    internal SagaDecision Decide(DecisionContext context, SagaBlueprint blueprint, SagaRegistry registry)
+    {
+        if (Refusal is not null && !context.Image.Exists) return SagaDecisions.Refuse(context.Image, Refusal);
+
+        context = context with { KnownPlan = blueprint.Plan };
+        var started = SagaMachine.Start(context, Request, InputHash, Origin);
+        if (blueprint is not MissingJobBlueprint || started.Next is not { } job) return started;
+        return JobMachine.AwaitClass(context, started, registry.ExplainMissing(job));
+    }
+}

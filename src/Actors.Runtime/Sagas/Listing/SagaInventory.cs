@@ -121,7 +121,7 @@ internal sealed class SagaInventory(StoreListings store, SagaCatalog catalog, Ba
         {
             var page = await store.AskAsync(_ => starts.ListAsync(query, cancellationToken));
             Rows += page.Records.Count;
-            return page.Records.All(row => row.Tags.Contains(SagaFacets.JobTag));
+            return page.Records.All(row => row.Tags.Contains(JobIndex.Tag));
         }
         catch (RecordFaultException)
         {

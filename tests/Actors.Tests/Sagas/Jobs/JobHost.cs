@@ -38,7 +38,7 @@ public sealed class JobHost : SharedHost
         actors.AddJob<Scripted>().AddSaga<Onboard>().AddSaga<Provision>();
         actors.AddJob<Scripted, Fragile>(job => job.Retry(attempts: 2, TimeSpan.FromMilliseconds(1)));
         actors.AddJob<Scripted, Limited>(job => job.Hold(x => x.Input.Key).Retry(attempts: 2, TimeSpan.FromMinutes(1)));
-        actors.AddJob<Scripted, Hasty>(job => job.Timeout(TimeSpan.FromMilliseconds(20)).Retry(attempts: 2, TimeSpan.FromMilliseconds(1)));
+        actors.AddJob<Scripted, Hasty>(job => job.Timeout(TimeSpan.FromMinutes(1)).Retry(attempts: 2, TimeSpan.FromMilliseconds(1)));
         actors.AddJob<Scripted, Solo>(job => job.ConcurrencyMax(1));
         actors.Services.AddSingleton(Script).AddScoped<Tenant>().AddScoped<Steps>().AddActorsFilter<TenantFilter>();
         actors.Services.AddSingleton<ILoggerProvider>(Log);

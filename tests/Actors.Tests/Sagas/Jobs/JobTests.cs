@@ -162,8 +162,11 @@ public sealed class JobTests(JobHost host)
     {
         var finish = new TaskCompletionSource();
         var job = await host.EnqueueAsync(new Hasty(), (_, _, _) => finish.Task);
+        await Eventually.HoldsAsync(() => host.Script.CallsOf(job.Id).Length == 1);
 
-        var failed = await StopAsync(job);
+        var stopping = StopAsync(job);
+        await Eventually.StepAsync(() => stopping.IsCompleted, () => host.Host.AdvanceAsync(TimeSpan.FromMinutes(1)));
+        var failed = await stopping;
         finish.SetResult();
 
         Assert.Contains("Pass the cancellation token on", failed.Error!.Detail, StringComparison.Ordinal);
