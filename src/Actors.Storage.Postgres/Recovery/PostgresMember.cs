@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Storage.Queries;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
@@ -169,7 +170,15 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
         // During a move, a database also has copies of records that are not its own.
         static NpgsqlBatchCommand Command(DatabaseLayout? layout)
         {
-            const string due = "actors.record r where r.due_at is not null and r.due_at <= now()";
+            var due =
+                $"""
+                (select kind, key, status, slot,
+                    case when starts_with(tags[cardinality(tags)], chr(1) || '{QueuedEntry.Index}')
+                        then to_timestamp(0)
+                            + left(split_part(tags[cardinality(tags)], '/', 3), {QueuedEntry.TimeLength})::bigint * interval '1 microsecond'
+                        else due_at end as due_at
+                from actors.record where due_at is not null) r where r.due_at <= now()
+                """;
             if (layout is null) return Sql.Command(DueGroup.Query(due));
             var held = $"{due} and substr($1, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";
             return Sql.Command(DueGroup.Query(held), Sql.Text(layout.Held.ToBits()));

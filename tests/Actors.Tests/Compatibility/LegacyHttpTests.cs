@@ -7,7 +7,7 @@ using Actors.Tests.Requests;
 namespace Actors.Tests.Compatibility;
 
 /// <summary>Requests of programs that were written against 0.1.0, sent to a node with the default settings.</summary>
-public sealed class LegacyHttpTests(HttpNode node) : IClassFixture<HttpNode>
+public sealed class LegacyHttpTests(EarlierHttpNode node) : IClassFixture<EarlierHttpNode>
 {
     internal const string Order = """{"input":{"orderId":"o-1","sku":"apple","quantity":2,"total":9.5,"card":"4242424242424242"}}""";
 
@@ -23,7 +23,7 @@ public sealed class LegacyHttpTests(HttpNode node) : IClassFixture<HttpNode>
     [Theory]
     [InlineData("firstSeconds", "0.2")]
     [InlineData("factor", "2")]
-    [InlineData("maxSeconds", "300")]
+    [InlineData("maxSeconds", "30")]
     [InlineData("codes", "[]")]
     public async Task A_plan_has_the_old_members_of_a_retry(string member, string expected)
     {

@@ -9,15 +9,22 @@ using Shop;
 namespace Actors.Tests.Requests;
 
 /// <summary>A node with the shop, and requests that no HTTP client would send.</summary>
-public sealed class HttpNode : IAsyncLifetime
+public class HttpNode : IAsyncLifetime
 {
     private ActorsTestHost? _host;
 
     internal ActorsTestHost Host => _host!;
 
-    public async ValueTask InitializeAsync() => _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly)));
+    protected virtual string Defaults => SuiteHosts.Defaults;
 
-    public ValueTask DisposeAsync() => _host!.DisposeAsync();
+    public async ValueTask InitializeAsync() => _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(
+        actors => actors.UseDefaults(Defaults).AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly)));
+
+    public ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        return _host!.DisposeAsync();
+    }
 
     /// <summary>Sends a request through any HTTP client.</summary>
     internal static Task<(int Status, JsonNode? Body)> SendAsync(
@@ -46,4 +53,10 @@ public sealed class HttpNode : IAsyncLifetime
         var text = await reader.ReadToEndAsync(TestContext.Current.CancellationToken);
         return (int.Parse(text.AsSpan(9, 3), CultureInfo.InvariantCulture), text);
     }
+}
+
+/// <summary>The same node for programs of earlier releases, which have the defaults of 0.5.</summary>
+public sealed class EarlierHttpNode : HttpNode
+{
+    protected override string Defaults => "0.5";
 }
