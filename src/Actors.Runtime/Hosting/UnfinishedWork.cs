@@ -1,4 +1,3 @@
-using Actors.Jobs;
 using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
@@ -89,7 +88,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
             var saga = SagaDescriptions.Of(record.Key.Key, state);
             if (saga.NextAttemptAt is { } retry && IsLate(retry)) continue;
             if (state.AwaitsNotice()) continue;
-            if (state.Job?.Place is { } place && await IsBlockedAsync(saga.Definition, place, cancellationToken).ConfigureAwait(false)) continue;
+            if (await IsBlockedJobAsync(state, cancellationToken).ConfigureAwait(false)) continue;
             return $"The saga '{saga.Definition}/{saga.Id}' is at the step '{saga.Step}'. {saga.Error?.Detail}".TrimEnd();
         }
 
@@ -97,9 +96,10 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
     }
 
     /// <summary>Whether a job in the queue lacks its class, or room in its lock. A job that holds that lock is found by itself.</summary>
-    private async Task<bool> IsBlockedAsync(string name, QueuePlace place, CancellationToken cancellationToken)
+    private async Task<bool> IsBlockedJobAsync(SagaState job, CancellationToken cancellationToken)
     {
-        if (silos.All(silo => silo.GetRequiredService<SagaRegistry>().Jobs.Find(name) is null)) return true;
+        if (job.Job?.Place is not { } place) return false;
+        if (silos.All(silo => silo.GetRequiredService<SagaRegistry>().Jobs.Find(job.Definition) is null)) return true;
         if (place.Lock is null) return false;
 
         var key = RecordKey.Create(GrainTypes.Lock, place.Lock);

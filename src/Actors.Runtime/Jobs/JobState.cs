@@ -35,7 +35,7 @@ internal sealed record QueuePlace(DateTimeOffset At)
     /// <summary>The lock that must have room for the job; null if it needs none, has claimed it, or was stored without its class.</summary>
     public string? Lock { get; init; }
 
-    /// <summary>Whether a silo has pulled the job, and found that it needs another lock. That happens once, so no key can stop it.</summary>
+    /// <summary>Whether the job has moved to another lane. A pull moves it only once, because a key can differ each time.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasChangedLane { get; init; }
 }

@@ -32,7 +32,7 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
     /// <summary>How long a job with a ticket waits in memory. Without a queue to pull from, only sweepers would bring it back.</summary>
     private TimeSpan Patience => IsPulled ? TimeSpan.FromSeconds(1) : TimeSpan.FromMinutes(1);
 
-    /// <summary>Completes a decision that writes: lets the job go on if this silo has room for it, and else puts it into the queue.</summary>
+    /// <summary>Completes a decision that writes. The job goes on if this silo has room for it, and else into the queue.</summary>
     internal SagaDecision Complete(DecisionContext context, SagaDecision decision)
     {
         if (decision.Next is not { Job: not null } job) return decision;

@@ -13,7 +13,8 @@ internal sealed class PostgresEntryScanner(GuardedSource source) : IEntryScanner
 
     public async Task<List<ScannedEntry>[]> ScanAsync(IReadOnlyList<EntryScan> scans, UnitSet? share, CancellationToken cancellationToken)
     {
-        var reading = PostgresPages.ReadAsync(source, Plan, share, Compose, row => (Scan: row.GetInt64(3), Entry: Read(row)), cancellationToken);
+        var reading = PostgresPages.ReadAsync(
+            source, Plan, share, Compose, row => (Scan: row.GetInt64(3), Entry: Read(row)), cancellationToken);
         List<ScannedEntry>[] found = [.. scans.Select(_ => new List<ScannedEntry>())];
         foreach (var (scan, entry) in await reading.ConfigureAwait(false)) found[scan - 1].Add(entry);
         return found;

@@ -18,6 +18,7 @@ internal sealed class MemoryEntryScanner(MemoryTables tables, Lock gate, TimePro
     private List<ScannedEntry> Read(EntryScan scan)
     {
         var now = clock.GetUtcNow();
-        return [.. tables.EntriesIn(scan.From, scan.To).Take(scan.Limit).Select(found => new ScannedEntry(found.Entry, found.Key.Key, now))];
+        var first = tables.EntriesIn(scan.From, scan.To).Take(scan.Limit);
+        return [.. first.Select(found => new ScannedEntry(found.Entry, found.Key.Key, now))];
     }
 }

@@ -22,7 +22,7 @@ internal sealed class ClassLoad(JobClass job)
 
     internal JobBacklog Backlog { get; set; } = JobBacklog.Empty;
 
-    /// <summary>Rises whenever this silo learns by itself that a job may be ready. An older answer of the queue must not undo that.</summary>
+    /// <summary>Counts the signs that a job may be ready, so that an older answer of the queue does not undo one.</summary>
     internal long News { get; set; }
 
     /// <summary>The time of the oldest job that may run, as far as the queue has said.</summary>

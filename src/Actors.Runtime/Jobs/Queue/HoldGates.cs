@@ -112,7 +112,8 @@ internal sealed partial class HoldGates(IGrainFactory grains, TimeSpan period, I
         ILockGrain grain, LockDescription found, int permits, CancellationToken cancellationToken)
     {
         if (!HoldMachine.NeedsResize(found, permits)) return found;
-        var reply = await grain.SetPermitsAsync(new SetLockPermits(permits), cancellationToken).WaitAsync(AnswerMax, Time, cancellationToken);
+        var resizing = grain.SetPermitsAsync(new SetLockPermits(permits), cancellationToken);
+        var reply = await resizing.WaitAsync(AnswerMax, Time, cancellationToken);
         return reply is LockReply.Done ? found with { Permits = permits } : found;
     }
 

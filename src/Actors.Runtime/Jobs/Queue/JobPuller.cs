@@ -10,7 +10,7 @@ using Microsoft.Extensions.Options;
 
 namespace Actors.Jobs;
 
-/// <summary>Asks the queue for jobs when this silo has room, and once in each period of the sweepers. It has one request in flight.</summary>
+/// <summary>Asks the queue for jobs when this silo has room, and once in each period of the sweepers, one request at a time.</summary>
 internal sealed class JobPuller(
     JobRoom room,
     JobStarter starter,
@@ -33,7 +33,7 @@ internal sealed class JobPuller(
     private int _isPollDue;
     private bool _hasFailed;
 
-    /// <summary>Returns when this silo has started the jobs that are due now, as far as it has room and permits. Test hosts call it.</summary>
+    /// <summary>For test hosts: returns when this silo has started the due jobs for which it has room and permits.</summary>
     internal async Task CatchUpAsync()
     {
         if (ExecuteTask is not { IsCompleted: false } running) return;

@@ -42,7 +42,8 @@ internal sealed class JobQueueGrain(
     }
 
     // One more than wanted tells whether a backlog is left.
-    private int LimitOf(JobDemand demand) => demand.Wanted + 1 + _reports.CountOf(demand.Name) + (demand.HoldPermits is null ? 0 : BlockedMax);
+    private int LimitOf(JobDemand demand)
+        => demand.Wanted + 1 + _reports.CountOf(demand.Name) + (demand.HoldPermits is null ? 0 : BlockedMax);
 
     private async Task<JobOffer> OfferAsync(JobDemand demand, QueuePage page, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal sealed partial class QueueReader(StoreListings store, ILogger logger)
     /// <summary>How long one of several databases may take, and how long it is left out after a failure.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a backlog is read from its last front. PostgreSQL walks over the entries before that until it has vacuumed.</summary>
+    /// <summary>How long a backlog is read from its last front. PostgreSQL walks over the removed entries until a vacuum.</summary>
     private static readonly TimeSpan FrontKept = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, (DateTimeOffset At, long FoundAt)> _fronts = [];
@@ -27,7 +27,8 @@ internal sealed partial class QueueReader(StoreListings store, ILogger logger)
     internal async Task<List<QueuePage>> ReadOldestAsync(List<(JobDemand Demand, int Limit)> classes, CancellationToken cancellationToken)
     {
         var fronts = classes.ConvertAll(one => FrontOf(one.Demand.Name));
-        List<EntryScan> scans = [.. classes.Select((one, i) => QueueEntries.Oldest(one.Demand.Name, fronts[i], Math.Min(one.Limit, PageMax)))];
+        List<EntryScan> scans =
+            [.. classes.Select((one, i) => QueueEntries.Oldest(one.Demand.Name, fronts[i], Math.Min(one.Limit, PageMax)))];
         var parts = await AskAllAsync((scanner, share) => scanner.ScanAsync(scans, share, cancellationToken));
 
         List<QueuePage> pages = [];

@@ -16,7 +16,9 @@ internal static class SagaRetries
         var plan = context.Plan;
         var polled = round.FindAll(failed => failed.Failure.Notifier is null);
         if (polled.Count == 0) return SagaNews.Await(context, saga, round);
-        if (plan.Rules.WaitsInQueue && polled[0].Failure.Kind == FailureKind.HeldBack) return QueueMachine.PutBack(context, saga, polled[0]);
+
+        var isHeldBack = polled[0].Failure.Kind == FailureKind.HeldBack;
+        if (isHeldBack && plan.Rules.WaitsInQueue) return QueueMachine.PutBack(context, saga, polled[0]);
 
         // The saga shows one failure. A stuck child needs an operator, so it comes before requests that only need time.
         var stuckChild = round.Find(failed => failed.Failure is { Code: SagaErrorCodes.ChildStuck, Notifier: not null });
