@@ -61,6 +61,43 @@ public sealed class JobStoreTests(SharedPostgres postgres)
         }
     }
 
+    [Fact]
+    public async Task A_backlog_behind_each_limit_drains_through_a_backup_a_restore_and_a_move()
+    {
+        using var source = await TestLocation.EmptyAsync(1, postgres);
+        using var target = await TestLocation.EmptyAsync(1, postgres);
+        var before = new StoredBacklog(mayEnd: 60);
+        List<JobHandle> jobs;
+        await using (var host = await StartAsync(before.AddTo, [source.Databases[0].Postgres!]))
+        {
+            jobs = await StoredBacklog.EnqueueAsync(host.Client.Jobs);
+            await before.UntilEachClassHasEndedAsync(5);
+            source.BackUp();
+        }
+
+        await target.RestoreAsync(source.Folder);
+        var after = new StoredBacklog(mayEnd: 150);
+        var spare = await postgres.CreateDatabaseAsync(Cancel);
+        await using var restored = await StartAsync(after.AddTo, [target.Databases[0].Postgres!, spare]);
+        await after.UntilEachClassHasEndedAsync(1);
+        await MoveAsync(restored);
+        after.Hurry();
+
+        var counts = await Eventually.ReadAsync(
+            () => restored.Client.Jobs.CountByStatusAsync(new ListJobs(), Cancel),
+            found => found.GetValueOrDefault(JobStatus.Succeeded) + found.GetValueOrDefault(JobStatus.Failed) == jobs.Count,
+            "all jobs have stopped");
+        Assert.Equal(jobs.Count, counts[JobStatus.Succeeded]);
+        Assert.Empty(jobs.Select(job => (job.Name, job.Id)).Except(before.Ended).Except(after.Ended));
+        Assert.Empty(before.Violations.Concat(after.Violations));
+    }
+
+    private static Task<ActorsTestHost> StartAsync(Action<ActorsBuilder> addJobs, string[] databases) => ActorsTestHost.StartAsync(actors =>
+    {
+        foreach (var database in databases) actors.UsePostgres(database);
+        addJobs(actors);
+    });
+
     private static async Task MoveAsync(ActorsTestHost host)
     {
         var store = host.Grains.GetRecordGrain<IStoreGrain>(GrainTypes.Store, "0");
@@ -91,10 +128,11 @@ public sealed class JobStoreTests(SharedPostgres postgres)
         return [await running.DescribeAsync(Cancel), await waiting.DescribeAsync(Cancel), await later.DescribeAsync(Cancel), failed];
     }
 
-    private Task<ActorsTestHost> StartAsync(params string[] databases) => ActorsTestHost.StartAsync(actors =>
+    private Task<ActorsTestHost> StartAsync(params string[] databases) => StartAsync(AddScriptedJobs, databases);
+
+    private void AddScriptedJobs(ActorsBuilder actors)
     {
-        foreach (var database in databases) actors.UsePostgres(database);
         actors.AddJob<Scripted>().AddJob<Scripted, Limited>(job => job.Hold(x => x.Context["tenant"]));
         actors.Services.AddSingleton(_script).AddScoped<Tenant>().AddActorsFilter<TenantFilter>();
-    });
+    }
 }
