@@ -1,0 +1,55 @@
+using Actors.Jobs;
+
+namespace Actors.Faults.BacklogApp;
+
+/// <summary>Waits behind <c>ConcurrencyMax</c>.</summary>
+[Job("slots")]
+internal sealed record Slots;
+
+/// <summary>Waits behind <c>RateLimit</c>.</summary>
+[Job("rate")]
+internal sealed record Rate;
+
+/// <summary>Waits behind its tenant's <c>Hold</c>.</summary>
+[Job("hold")]
+internal sealed record Hold;
+
+/// <summary>Only notes when it begins.</summary>
+[Job("probe")]
+internal sealed record Probe;
+
+internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions options) : IJob<Slots>, IJob<Rate>, IJob<Hold>, IJob<Probe>
+{
+    private static readonly TimeSpan Duration = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Applies while the file <c>brake</c> exists, so that a small backlog lasts.</summary>
+    private static readonly TimeSpan BrakedDuration = TimeSpan.FromSeconds(2);
+
+    public Task RunAsync(Slots input, JobContext job, CancellationToken cancellationToken) => WorkAsync("slots", job, cancellationToken);
+
+    public Task RunAsync(Rate input, JobContext job, CancellationToken cancellationToken) => WorkAsync("rate", job, cancellationToken);
+
+    public Task RunAsync(Hold input, JobContext job, CancellationToken cancellationToken) => WorkAsync("hold", job, cancellationToken);
+
+    public Task RunAsync(Probe input, JobContext job, CancellationToken cancellationToken)
+    {
+        journal.End(journal.Begin("probe", job.Id, tenant: "none"));
+        return Task.CompletedTask;
+    }
+
+    private async Task WorkAsync(string name, JobContext job, CancellationToken cancellationToken)
+    {
+        var attempt = journal.Begin(name, job.Id, job.Context["tenant"]);
+        try
+        {
+            // The write comes first, so that most attempts that a kill cuts off have written.
+            await books.WriteOnceAsync(name, job, cancellationToken);
+            var isBraked = File.Exists(Path.Combine(options.Folder, "brake"));
+            await Task.Delay(isBraked ? BrakedDuration : Duration, cancellationToken);
+        }
+        finally
+        {
+            journal.End(attempt);
+        }
+    }
+}

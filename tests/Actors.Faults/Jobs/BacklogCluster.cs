@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using System.Diagnostics;
+using System.Text.Json;
+using Actors.Tests.Support;
+using Microsoft.Data.Sqlite;
+using Npgsql;
+
+namespace Actors.Faults.Jobs;
+
+/// <summary>Silos with the application of <c>Actors.Faults.BacklogApp</c>, each on a heap of 256 MB.</summary>
+internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
+{
+    internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    private const string App = "Actors.Faults.BacklogApp";
+
+    private readonly TempFolder _folder = new();
+    private readonly List<ServerProcess> _servers = [];
+    private readonly ConcurrentDictionary<long, long> _kills = [];
+    private string? _postgresBooks;
+    private int _turn;
+
+    internal BacklogLimits Limits => limits;
+
+    internal List<NodeProcess> Silos { get; } = [];
+
+    /// <summary>Starts three silos of this build, or of the one in that folder.</summary>
+    internal async Task StartOnPostgresAsync(string? otherBuild = null)
+    {
+        Assert.SkipWhen(ServerBinaries.FindRedis() is null, ServerBinaries.RedisMissing);
+        Assert.SkipWhen(ServerBinaries.FindPostgres() is null, ServerBinaries.PostgresMissing);
+        var redis = (await RedisServer.TryStartAsync(Cancel))!;
+        _servers.Add(redis);
+        var postgres = (await PostgresServer.TryStartAsync(Cancel))!;
+        _servers.Add(postgres);
+        _postgresBooks = await postgres.CreateDatabaseAsync("books", Cancel);
+        var settings = new Dictionary<string, string>
+        {
+            ["Actors:Clustering:Provider"] = "Redis",
+            ["Actors:Storage:Provider"] = "Postgres",
+            ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
+            ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
+
+            // The server has 200 connections for all silos.
+            ["Backlog:Postgres"] = $"{_postgresBooks};Maximum Pool Size=20;Timeout=120",
+        };
+        for (var i = 0; i < 3; i++) AddSilo(settings).OtherBuild = otherBuild;
+        await StartAsync();
+    }
+
+    internal Task StartOnSqliteAsync()
+    {
+        AddSilo([]);
+        return StartAsync();
+    }
+
+    /// <summary>Makes each job take two seconds, until <see cref="ReleaseBrake"/>.</summary>
+    internal void Brake() => File.WriteAllText(_folder.Combine("brake"), "");
+
+    internal void ReleaseBrake() => File.Delete(_folder.Combine("brake"));
+
+    /// <summary>Kills a silo while it runs a job. Without the brake, the kill could fall between two short ones.</summary>
+    internal async Task KillAsync(NodeProcess silo)
+    {
+        var process = silo.ProcessId;
+        Brake();
+        var brakedAt = Stopwatch.GetTimestamp();
+        await Eventually.HoldsAsync(() => ReadJournals().Attempts.Exists(IsBraked), "the silo runs a job", Patience);
+        silo.Kill();
+        _kills[process] = Stopwatch.GetTimestamp();
+        ReleaseBrake();
+
+        bool IsBraked(Attempt attempt) => attempt.Process.Id == process && attempt.Begin > brakedAt && attempt.Job.Name != "probe";
+    }
+
+    /// <summary>Sends an idempotent request to the silos in turn, until one of them serves it.</summary>
+    internal async Task<JsonElement> CallAsync(HttpMethod method, string path, object? body = null)
+    {
+        var answer = await Eventually.ReadAsync(TrySendAsync, served => served is not null, $"a silo serves {method} {path}", Patience);
+        return answer!.Value;
+
+        async Task<JsonElement?> TrySendAsync()
+        {
+            var silo = Silos[Interlocked.Increment(ref _turn) % Silos.Count];
+            try
+            {
+                var (status, json) = await silo.Http.SendAsync(method, path, body);
+                if ((int)status is 429 or 503 or 504) return null;
+
+                Assert.True((int)status is >= 200 and < 300, $"{method} {path} answered {(int)status}: {json}\n{TailOf(silo)}");
+                return json;
+            }
+            catch (HttpRequestException)
+            {
+                // Only a silo that the test has ended may be away.
+                AssertNoneHasEnded();
+                return null;
+            }
+        }
+    }
+
+    /// <summary>A silo ends by itself if its heap is full, or if the others have declared it dead.</summary>
+    internal void AssertNoneHasEnded()
+    {
+        if (Silos.Find(silo => silo.HasEnded) is { } ended) Assert.Fail($"A silo has ended by itself:\n{TailOf(ended)}");
+    }
+
+    internal async Task<long> CountAsync(string name, string status)
+        => (await CallAsync(HttpMethod.Get, $"/v1/jobs/count?name={name}&status={status}")).Number("count");
+
+    /// <summary>About how many rows the books have. It is cheap enough to be polled, but includes rows that were rolled back.</summary>
+    internal async Task<long> EstimateRowsAsync()
+        => (await QueryAsync("""select coalesce(max("Id"), 0) from books""", row => row.GetInt64(0))).Single();
+
+    internal Task<List<BacklogJob>> ReadBooksAsync() => QueryAsync(
+        """select "Name", "Job", "Tenant" from books""", row => new BacklogJob(row.GetString(0), row.GetString(1), row.GetString(2)));
+
+    internal Journals ReadJournals() => Journals.Read(_folder.Path, _kills);
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await Task.WhenAll(Silos.Select(async silo => await silo.DisposeAsync()));
+        }
+        finally
+        {
+            foreach (var server in _servers) await server.DisposeAsync();
+            _folder.Dispose();
+        }
+    }
+
+    private static string TailOf(NodeProcess silo) => string.Join('\n', silo.Output.Split('\n').TakeLast(40));
+
+    private NodeProcess AddSilo(Dictionary<string, string> settings)
+    {
+        var output = new DirectoryInfo(AppContext.BaseDirectory);
+        var silo = NodeProcess.Silo(settings);
+        silo.Set("DOTNET_STARTUP_HOOKS", Path.Combine(output.Parent!.Parent!.FullName, App, output.Name, $"{App}.dll"));
+        silo.Set("ASPNETCORE_HOSTINGSTARTUPASSEMBLIES", App);
+        silo.Set("DOTNET_GCHeapHardLimit", $"{256 << 20:x}");
+        silo.Set("Logging:LogLevel:Microsoft.EntityFrameworkCore", "Warning");
+        silo.Set("Backlog:Folder", _folder.Path);
+        silo.Set("Backlog:Slots", $"{limits.Slots}");
+        silo.Set("Backlog:Rate", $"{limits.Rate}");
+        silo.Set("Backlog:Hold", $"{limits.Hold}");
+        Silos.Add(silo);
+        return silo;
+    }
+
+    private async Task StartAsync()
+    {
+        await Task.WhenAll(Silos.Select(silo => silo.StartAsync(Cancel)));
+        await CallAsync(HttpMethod.Post, "/backlog/books");
+    }
+
+    private async Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read)
+    {
+        await using DbConnection connection = _postgresBooks is null
+            ? new SqliteConnection($"Data Source={_folder.Combine("books.db")};Pooling=false")
+            : new NpgsqlConnection(_postgresBooks + PostgresServer.Patient);
+        await connection.OpenAsync(Cancel);
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await using var reader = await command.ExecuteReaderAsync(Cancel);
+        List<T> rows = [];
+        while (await reader.ReadAsync(Cancel)) rows.Add(read(reader));
+        return rows;
+    }
+}
