@@ -23,6 +23,7 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
     private const string NoSlot = "It waits until fewer jobs run. To run more at once, raise their ConcurrencyMax.";
 
     private JobTicket? _ticket;
+    private IDisposable? _slot;
     private bool _isDriving;
 
     private JobRoom Room => silo.Room;
@@ -82,16 +83,49 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
     internal async Task<CommandReply> AttemptAsync(
         DateTimeOffset since, Func<StepPermit?, Task<CommandReply>> send, CancellationToken interrupted)
     {
-        var (job, ticket) = (ownClass!, _ticket);
+        var ticket = _ticket;
         if (ticket is not null) Room.BeginAttempt(ticket);
-        using var slot = await silo.Slots.TakeAsync(job, Patience, interrupted);
-        if (slot is null)
+        _slot = await silo.Slots.TakeAsync(ownClass!, Patience, interrupted);
+        if (_slot is null)
         {
             if (ticket is not null && !interrupted.IsCancellationRequested) Room.NoteStall(ticket, Patience);
             return StepSender.HeldBack(NoSlot);
         }
 
-        var rate = job.Limits.RateLimit;
+        try
+        {
+            return await SendWithPermitAsync(ticket, since, send, interrupted);
+        }
+        finally
+        {
+            _slot?.Dispose();
+            _slot = null;
+        }
+    }
+
+    /// <summary>Leaves the slot of the current attempt to a method that outlives this activation.</summary>
+    internal void KeepSlotUntil(Task method)
+    {
+        _ = FreeAsync(_slot, Room.Occupy(ownClass!));
+        _slot = null;
+
+        async Task FreeAsync(IDisposable? slot, JobTicket ticket)
+        {
+            await method.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            slot?.Dispose();
+            Room.Close(ticket);
+        }
+    }
+
+    public void Dispose()
+    {
+        if (Detach() is { } ticket) Room.Close(ticket);
+    }
+
+    private async Task<CommandReply> SendWithPermitAsync(
+        JobTicket? ticket, DateTimeOffset since, Func<StepPermit?, Task<CommandReply>> send, CancellationToken interrupted)
+    {
+        var rate = ownClass!.Limits.RateLimit;
         using var permit = rate is null ? null : await FindPermitAsync(rate, ticket?.TakePermit(), since, interrupted);
         if (rate is not null && permit is null) return StepSender.HeldBack(CallTurn.Explain(rate));
 
@@ -104,11 +138,6 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
         {
             if (ticket is not null) Room.EndAttempt(ticket, TimeProvider.System.GetElapsedTime(started));
         }
-    }
-
-    public void Dispose()
-    {
-        if (Detach() is { } ticket) Room.Close(ticket);
     }
 
     private bool MayGoOn(DecisionContext context, SagaState job, SagaAction action)

@@ -49,11 +49,14 @@ internal static class BacklogJudge
 
     private static (Attempt[] Peak, int Limit) Measure(string name, List<Attempt> attempts, BacklogLimits limits) => name switch
     {
-        "slots" => (MostAtOnce(attempts.GroupBy(attempt => attempt.Process)), limits.Slots),
+        "slots" => (MostAtOnce(attempts.Where(KeepsSlotsAtStop).GroupBy(attempt => attempt.Process)), limits.Slots),
         "hold" => (MostAtOnce(attempts.GroupBy(attempt => attempt.Job.Tenant)), limits.Hold),
         "rate" => (MostAtOnce(attempts.Select(attempt => attempt with { End = attempt.Begin + Stopwatch.Frequency })), limits.Rate),
         _ => throw new ArgumentOutOfRangeException(nameof(name), name, "Unknown class."),
     };
+
+    /// <summary>A silo of 0.6.0 that stops frees the slot of a job before its method has ended.</summary>
+    private static bool KeepsSlotsAtStop(Attempt attempt) => !attempt.Process.Release.StartsWith("0.6.", StringComparison.Ordinal);
 
     private static Attempt[] MostAtOnce(IEnumerable<IEnumerable<Attempt>> groups) => groups.Select(MostAtOnce).MaxBy(peak => peak.Length)!;
 

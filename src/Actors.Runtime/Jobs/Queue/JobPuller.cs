@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Actors.Hosting;
 using Actors.RateLimits;
-using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Sweeping;

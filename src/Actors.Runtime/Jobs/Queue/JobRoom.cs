@@ -49,6 +49,17 @@ internal sealed class JobRoom(SagaRegistry registry, JobSlots slots)
         }
     }
 
+    /// <summary>Returns a ticket for a method that still runs without its job.</summary>
+    internal JobTicket Occupy(JobClass job)
+    {
+        lock (_lock)
+        {
+            var ticket = new JobTicket(_loads[job.Name], new TakenJob(job.Name, Id: "", Lock: null));
+            Count(ticket, isCounted: true);
+            return ticket;
+        }
+    }
+
     /// <summary>Whether the job may wait for its next attempt in memory.</summary>
     internal bool TryPause(JobTicket ticket)
     {

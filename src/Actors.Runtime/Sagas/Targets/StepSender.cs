@@ -145,6 +145,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             Abandon();
+            Turn?.KeepSlotUntil(answer);
             throw;
         }
         catch (OperationCanceledException) when (abandoned.IsCancellationRequested)

@@ -210,6 +210,27 @@ public sealed class JobTests(JobHost host)
     }
 
     [Fact]
+    public async Task A_method_that_outlives_its_activation_keeps_its_slot()
+    {
+        var finish = new TaskCompletionSource();
+        var running = await host.EnqueueAsync(new Solo(), (_, _, _) => finish.Task);
+        await Eventually.HoldsAsync(() => host.Script.CallsOf(running.Id).Length == 1);
+        var next = await host.EnqueueAsync(
+            new Solo(), (_, _, _) => finish.Task.IsCompleted ? finish.Task : throw new JobFailedException(""));
+        await UntilAsync(next, job => job.Status == JobStatus.Scheduled);
+
+        // The renewal of its lease fails, which ends the activation.
+        host.Host.LoseChange(running.Id);
+        await host.Host.AdvanceAsync(TimeSpan.FromSeconds(10));
+        await UntilAsync(running, job => job.Status == JobStatus.Scheduled);
+        finish.SetResult();
+
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(next)).Status);
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(running)).Status);
+        Assert.Single(host.Script.CallsOf(running.Id));
+    }
+
+    [Fact]
     public async Task A_schedule_that_another_tenant_replaces_is_reported()
     {
         var name = $"digest-{NewId()}";
