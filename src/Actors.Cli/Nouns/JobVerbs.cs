@@ -49,7 +49,7 @@ internal static class JobVerbs
         },
         new(
             "retry",
-            "Runs a job now that has failed, or that waits for its time or its next attempt.",
+            "Runs a job that has failed, or waits for its time or next attempt, as soon as its limits allow.",
             "POST /jobs/{NAME}/{ID}/actions/retry",
             new(Json, "input", "Another input as JSON, or its file."),
             Why,

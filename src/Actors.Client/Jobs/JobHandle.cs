@@ -53,7 +53,9 @@ public sealed class JobHandle
     public Task<JobDescription> CancelAsync(string? reason = null, CancellationToken cancellationToken = default)
         => ActAsync(() => Saga.CancelAsync(reason, cancellationToken), cancellationToken);
 
-    /// <summary>Runs a job now that has failed, or that waits for its time or its next attempt. It gets all its attempts again.</summary>
+    /// <summary>
+    /// Runs a job that has failed, or waits for its time or next attempt, as soon as its limits allow. It gets all its attempts again.
+    /// </summary>
     /// <exception cref="ActorsException"><see cref="ActorsErrorCode.SagaActionConflict"/>: the job runs, or has ended.</exception>
     public Task<JobDescription> RetryAsync(string? reason = null, CancellationToken cancellationToken = default)
         => ActAsync(() => Saga.RetryAsync(reason, cancellationToken), cancellationToken);

@@ -75,6 +75,24 @@ internal static class JobStates
         return saga.RetryAt is null || saga.RetryAt <= now;
     }
 
+    /// <summary>Returns the error that users see of a job that has not been cancelled.</summary>
+    public static SagaError? ErrorOf(SagaState job, DateTimeOffset? now)
+    {
+        if (job.LastError is null && WaitsInLane(job, now))
+        {
+            return new SagaError(job.Step, SagaErrorCodes.HeldBack, $"It waits for its turn at the lock '{job.Job!.Place!.Lock}'.");
+        }
+
+        if (job.Job!.Cancellation is not { } cancellation) return job.LastError;
+        var outcome = job.Status switch
+        {
+            SagaStatus.Completed => "The job was cancelled while it ran, and has still succeeded.",
+            SagaStatus.Running => "The job's cancellation token is signalled. It is cancelled when its method stops.",
+            _ => null,
+        };
+        return outcome is null ? job.LastError : cancellation with { Detail = outcome };
+    }
+
     /// <summary>Raises the revision of a job if a write changes what its observers see.</summary>
     public static SagaState NoteRevision(RecordImage<SagaState> image, SagaState next)
     {

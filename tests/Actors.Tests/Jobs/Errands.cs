@@ -20,6 +20,12 @@ internal sealed class Errands
 
     internal void End(string id) => EndOf(id).TrySetResult();
 
+    /// <summary>Lets the attempt that runs throw. The next one waits again.</summary>
+    internal void Fail(string id)
+    {
+        if (_ends.TryRemove(id, out var end)) end.SetException(new IOException("No mail server."));
+    }
+
     internal void EndAll() => _allEnd.TrySetResult();
 
     internal Task UntilBegunAsync(int count) => Eventually.HoldsAsync(() => _begun.Count >= count, $"{count} jobs have begun");
@@ -45,8 +51,9 @@ internal sealed class Errands
     {
         public Task RunAsync(TInput input, JobContext job, CancellationToken cancellationToken)
         {
+            var end = errands.EndOf(job.Id);
             errands._begun.Enqueue((job.Id, silo.SiloAddress));
-            return Task.WhenAny(errands.EndOf(job.Id).Task, errands._allEnd.Task).WaitAsync(cancellationToken);
+            return Task.WhenAny(end.Task, errands._allEnd.Task).Unwrap().WaitAsync(cancellationToken);
         }
     }
 }

@@ -68,7 +68,7 @@ function Actions({ path, job }) {
     execute('POST', `${path}/actions/${verb}`, body, { 'If-Match': `"${job.version}"` });
   const retry = () => confirmAction({
     title: `Retry ${job.id}`,
-    text: html`<p>The job runs now, and gets all its attempts again.</p>
+    text: html`<p>The job runs as soon as its limits allow, and gets all its attempts again.</p>
       ${isRestored && html`<p>It may have run in the time that a restore has lost. Check that first.</p>`}`,
     fields: shown && job.status === 'failed'
       && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${shown}</textarea></label>`,

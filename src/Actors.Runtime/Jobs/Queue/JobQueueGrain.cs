@@ -20,6 +20,7 @@ internal sealed class JobQueueGrain(
     private const int BlockedMax = 32;
 
     private readonly QueueReader _reader = new(store, logger);
+    private readonly Dictionary<string, LaneFinder> _finders = [];
     private readonly PullReports _reports = new(options.Value.Period);
     private readonly HoldGates _gates = new(grains, options.Value.Period, logger);
 
@@ -48,14 +49,20 @@ internal sealed class JobQueueGrain(
     private async Task<JobOffer> OfferAsync(JobDemand demand, QueuePage page, CancellationToken cancellationToken)
     {
         var waiting = Untaken(demand, page.Jobs);
-        var ready = demand.HoldPermits is null ? waiting : await _gates.PassAsync(demand, waiting, _reports, cancellationToken);
+        var ready = demand.HoldPermits is null ? waiting : await _gates.PassAsync(demand, waiting, _reports);
+        if (!page.HasMore) _finders.Remove(demand.Name);
+
+        var mayLackJobs = page.MayLackOlder;
         if (demand.HoldPermits is { } permits && ready.Count <= demand.Wanted && page.HasMore)
         {
             // The first jobs of a lane can be taken, and still be in the queue.
             var perLane = Math.Min(permits, demand.Wanted + 1) + Math.Min(permits + 1, BlockedMax);
-            var heads = await _reader.ReadHeadsAsync(demand.Name, perLane, cancellationToken);
+            var finder = FinderOf(demand.Name);
+            var taken = _reports.ByLock();
+            var heads = await finder.ReadHeadsAsync(perLane, name => _gates.WasFull(demand, name, taken), cancellationToken);
+            mayLackJobs |= finder.IsBehind;
             waiting = Untaken(demand, page.Jobs.UnionBy(heads, job => job.Id).OrderBy(job => job.At));
-            ready = await _gates.PassAsync(demand, waiting, _reports, cancellationToken);
+            ready = await _gates.PassAsync(demand, waiting, _reports);
         }
 
         // A Hold can have been removed since the job was stored.
@@ -63,8 +70,14 @@ internal sealed class JobQueueGrain(
             [.. ready.Take(demand.Wanted).Select(job => new TakenJob(demand.Name, job.Id, demand.HoldPermits is null ? null : job.Lock))];
         _gates.NoteMoved(jobs);
         if (ready.Count > jobs.Length) return new JobOffer(jobs, JobBacklog.Ready, ready[jobs.Length].At);
-        if (page.MayLackOlder) return new JobOffer(jobs, JobBacklog.Ready, Oldest: null);
+        if (mayLackJobs) return new JobOffer(jobs, JobBacklog.Ready, Oldest: null);
         return new JobOffer(jobs, waiting.Count > jobs.Length ? JobBacklog.Blocked : JobBacklog.Empty, Oldest: null);
+    }
+
+    private LaneFinder FinderOf(string name)
+    {
+        if (!_finders.TryGetValue(name, out var finder)) _finders[name] = finder = new LaneFinder(name, _reader, options.Value.Period);
+        return finder;
     }
 
     private List<QueuedJob> Untaken(JobDemand demand, IEnumerable<QueuedJob> jobs)

@@ -17,9 +17,7 @@ internal static class QueueEntries
         if (place is null) return [];
         var position = QueuedEntry.WriteTime(place.At) + place.Lock;
         if (!place.IsInLane) return [QueuedEntry.Of(name) + position];
-
-        var lane = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(place.Lock ?? ""));
-        return [$"{LanesOf(name)}{lane:x16}{position}", QueuedEntry.Of(name) + position];
+        return [LaneOf(name, place.Lock) + position, QueuedEntry.Of(name) + position];
     }
 
     /// <summary>Selects the oldest jobs of a class, or those from a time on.</summary>
@@ -29,20 +27,30 @@ internal static class QueueEntries
         return new EntryScan(from is { } time ? queue + QueuedEntry.WriteTime(time) : queue, queue + EntryTags.Top, limit);
     }
 
-    /// <summary>Selects the oldest jobs of each lane, or of the lanes after one that <see cref="LaneOf"/> has returned.</summary>
-    internal static GroupScan Heads(string name, string? after, int jobsMax, int lanesMax)
-    {
-        var from = after is null ? LanesOf(name) : after + EntryTags.Top;
-        return new GroupScan(new EntryScan(from, LanesOf(name) + EntryTags.Top, jobsMax), LanesOf(name).Length + LaneLength, lanesMax);
-    }
+    /// <summary>Selects the jobs of a class that follow an entry, and have another time or lock.</summary>
+    internal static EntryScan After(string name, string entry, int limit)
+        => new($"{entry}\u0001", QueuedEntry.Of(name) + EntryTags.Top, limit);
 
-    internal static string LaneOf(string name, ScannedEntry head) => head.Entry[..(LanesOf(name).Length + LaneLength)];
+    /// <summary>Selects the oldest jobs of one lane.</summary>
+    internal static EntryScan Lane(string name, string? lockName, int limit)
+        => new(LaneOf(name, lockName), LaneOf(name, lockName) + EntryTags.Top, limit);
+
+    /// <summary>Selects the first job of each lane, or of the lanes after the one that has an entry.</summary>
+    internal static GroupScan Heads(string name, string? after, int lanesMax)
+    {
+        var length = LanesOf(name).Length + LaneLength;
+        var from = after is null ? LanesOf(name) : after[..length] + EntryTags.Top;
+        return new GroupScan(new EntryScan(from, LanesOf(name) + EntryTags.Top, Limit: 1), length, lanesMax);
+    }
 
     internal static QueuedJob ReadOldest(string name, ScannedEntry found) => Read(found, QueuedEntry.Of(name).Length);
 
     internal static QueuedJob ReadHead(string name, ScannedEntry found) => Read(found, LanesOf(name).Length + LaneLength);
 
     private static string LanesOf(string name) => EntryTags.Of($"lane/{name}/");
+
+    private static string LaneOf(string name, string? lockName)
+        => $"{LanesOf(name)}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(lockName ?? "")):x16}";
 
     private static QueuedJob Read(ScannedEntry found, int start)
     {

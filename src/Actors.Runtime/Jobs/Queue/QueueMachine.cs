@@ -90,13 +90,15 @@ internal static class QueueMachine
     {
         var ahead = untilPlace > TimeSpan.Zero ? untilPlace : TimeSpan.Zero;
 
+        // Others wait for the lock of a job, so it must not retry behind a backlog. The sweeper's take-over gives it its first place back.
+        var hasLock = SagaHolds.Live(job).Any();
+        if (hasLock && job.RetryAt is not null) return DueChange.In(ahead);
+
         // The jobs of a backlog must not become due together.
         var spread = TimeSpan.FromTicks((long)((ulong)job.Start % (ulong)Backstop.Ticks));
         if (route.IsPulled) return DueChange.In(ahead + Backstop + spread);
         if (ahead > TimeSpan.Zero) return DueChange.In(ahead);
-
-        // Other jobs wait for its lock.
-        if (SagaHolds.Live(job).Any()) return DueChange.In(PollMin);
+        if (hasLock) return DueChange.In(PollMin);
 
         // The longer a job has waited, the less often a sweeper offers it to a silo.
         var waited = -untilPlace;

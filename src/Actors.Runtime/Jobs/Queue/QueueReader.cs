@@ -8,7 +8,6 @@ namespace Actors.Jobs;
 /// <summary>Reads the front of the queue from all databases that answer. Use it only on the scheduler of the queue's grain.</summary>
 internal sealed partial class QueueReader(StoreListings store, ILogger logger)
 {
-    private const int LanesMax = 500;
     private const int PageMax = 5_000;
 
     private static readonly TimeProvider Time = TimeProvider.System;
@@ -20,7 +19,6 @@ internal sealed partial class QueueReader(StoreListings store, ILogger logger)
     private static readonly TimeSpan FrontKept = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, (DateTimeOffset At, long FoundAt)> _fronts = [];
-    private readonly Dictionary<string, string?> _lastLanes = [];
     private readonly Dictionary<int, Task> _failing = [];
 
     /// <summary>Returns the oldest jobs of each class whose time has come.</summary>
@@ -44,14 +42,17 @@ internal sealed partial class QueueReader(StoreListings store, ILogger logger)
         return pages;
     }
 
-    /// <summary>Returns the first jobs of each lane whose time has come. If there are many lanes, each call reads the next ones.</summary>
-    internal async Task<List<QueuedJob>> ReadHeadsAsync(string name, int perLane, CancellationToken cancellationToken)
+    /// <summary>Returns the answer of each database that has answered.</summary>
+    internal async Task<List<T>> AskAllAsync<T>(Func<IEntryScanner, UnitSet, Task<T>> scan)
+        where T : class
     {
-        var scan = QueueEntries.Heads(name, _lastLanes.GetValueOrDefault(name), perLane, LanesMax);
-        var parts = await AskAllAsync((scanner, share) => scanner.ScanGroupsAsync(scan, share, cancellationToken));
-        var cut = parts.Where(part => part.DistinctBy(head => QueueEntries.LaneOf(name, head)).Count() == LanesMax);
-        _lastLanes[name] = cut.Select(part => QueueEntries.LaneOf(name, part[^1])).Min(StringComparer.Ordinal);
-        return [.. parts.SelectMany(part => part).Select(head => QueueEntries.ReadHead(name, head)).Where(job => job.IsDue)];
+        var entries = store.Entries ?? throw new InvalidOperationException("The store of this silo cannot scan the queue of jobs.");
+        List<int> owners = [.. entries.Owners];
+        if (owners is [var only]) return [await store.AskAsync(_ => entries.ScanAsync(only, scan))];
+
+        var sound = owners.Where(database => _failing.GetValueOrDefault(database) is not { IsCompleted: false });
+        var answers = await Task.WhenAll(sound.Select(database => TryAsync(database, entries.ScanAsync(database, scan))));
+        return [.. answers.OfType<T>()];
     }
 
     private DateTimeOffset? FrontOf(string name)
@@ -62,18 +63,6 @@ internal sealed partial class QueueReader(StoreListings store, ILogger logger)
         // A job that has got its lock comes back before the front, and others wait for it.
         if (!page.HasMore || demand.HoldPermits is not null) _fronts.Remove(demand.Name);
         else if (!page.MayLackOlder) _fronts[demand.Name] = (page.Jobs[0].At, Time.GetTimestamp());
-    }
-
-    private async Task<List<T>> AskAllAsync<T>(Func<IEntryScanner, UnitSet, Task<T>> scan)
-        where T : class
-    {
-        var entries = store.Entries ?? throw new InvalidOperationException("The store of this silo cannot scan the queue of jobs.");
-        List<int> owners = [.. entries.Owners];
-        if (owners is [var only]) return [await store.AskAsync(_ => entries.ScanAsync(only, scan))];
-
-        var sound = owners.Where(database => _failing.GetValueOrDefault(database) is not { IsCompleted: false });
-        var answers = await Task.WhenAll(sound.Select(database => TryAsync(database, entries.ScanAsync(database, scan))));
-        return [.. answers.OfType<T>()];
     }
 
     private async Task<T?> TryAsync<T>(int database, Task<T> scanning)

@@ -26,7 +26,7 @@ internal static class SagaDescriptions
         DefinitionVersion = state.DefinitionVersion,
         Input = state.Input.Text,
         Result = state.Status == SagaStatus.Compensated || (state.Results.IsEmpty && state.Loops is null) ? null : Results(state),
-        Error = ErrorOf(state),
+        Error = ErrorOf(state, now),
         Cause = ShowsCause(state) ? null : state.Cause,
         StartedAt = state.StartedAt,
         UpdatedAt = state.UpdatedAt,
@@ -76,17 +76,10 @@ internal static class SagaDescriptions
         _ => throw new ArgumentOutOfRangeException(nameof(order), order, message: null),
     };
 
-    internal static SagaError? ErrorOf(SagaState state)
+    internal static SagaError? ErrorOf(SagaState state, DateTimeOffset? now = null)
     {
         if (ShowsCause(state)) return state.Cause;
-        if (state.Job?.Cancellation is not { } cancellation) return state.LastError;
-        var outcome = state.Status switch
-        {
-            SagaStatus.Completed => "The job was cancelled while it ran, and has still succeeded.",
-            SagaStatus.Running => "The job's cancellation token is signalled. It is cancelled when its method stops.",
-            _ => null,
-        };
-        return outcome is null ? state.LastError : cancellation with { Detail = outcome };
+        return state.Job is null ? state.LastError : JobStates.ErrorOf(state, now);
     }
 
     /// <summary>Only the plan tells a wait for a signal from a delay.</summary>

@@ -1,0 +1,88 @@
+using Actors.Jobs;
+using Actors.Locks;
+using Actors.Testing;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using static Actors.Tests.Jobs.Errands;
+
+namespace Actors.Tests.Jobs;
+
+/// <summary>What one key of a Hold can do to the others.</summary>
+public sealed class JobLaneTests : IAsyncDisposable
+{
+    private readonly Errands _errands = new();
+    private ActorsTestHost _host = null!;
+
+    private JobClient Jobs => _host.Client.Jobs;
+
+    public ValueTask DisposeAsync() => _host.DisposeAsync();
+
+    [Fact]
+    public async Task A_job_that_keeps_its_lock_for_a_retry_does_not_wait_behind_the_backlog_of_other_keys()
+    {
+        await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(1).Retry(2, TimeSpan.FromSeconds(4)));
+        var failing = await Jobs.EnqueueAsync(new Mail("failing"), cancellationToken: Cancel);
+        await _errands.UntilBegunAsync(failing.Id);
+        List<string> others = [];
+        for (var tenant = 0; tenant < 8; tenant++) others.AddRange(await Jobs.EnqueueManyAsync(new Mail($"t{tenant}"), $"t{tenant}", 1));
+        await _host.Services.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Cancel);
+
+        _errands.Fail(failing.Id);
+        await _errands.UntilBegunAsync(others[0]);
+        await Eventually.HoldsAsync(async () => (await failing.DescribeAsync(Cancel)).Status == JobStatus.Retrying);
+        await _host.AdvanceAsync(TimeSpan.FromSeconds(10));
+        await Eventually.StepAsync(() => _errands.Begun.Count(id => id == failing.Id) == 2, EndNextAsync);
+
+        Assert.DoesNotContain(others[^1], _errands.Begun[.._errands.Begun.LastIndexOf(failing.Id)]);
+
+        async Task EndNextAsync()
+        {
+            var begun = _errands.Begun;
+            _errands.End(begun[^1]);
+            await _errands.UntilBegunAsync(begun.Count + 1);
+        }
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task Thousands_of_delayed_keys_do_not_hide_a_free_one_behind_a_backlog()
+    {
+        // Only the silo's own pulls can find the jobs, because it polls once a minute.
+        await StartAsync(job => job.Hold(x => x.Input.Tenant), silo => silo.Configuration["Actors:Sweeping:Period"] = "00:01:00");
+        var later = new JobOptions { Delay = TimeSpan.FromDays(1) };
+        await Parallel.ForAsync(0, 5_000, Cancel, async (user, _) => await Jobs.EnqueueAsync(new Mail($"u{user}"), later, Cancel));
+        var soon = new JobOptions { Delay = TimeSpan.FromHours(1) };
+        await Jobs.EnqueueManyAsync(new Mail("big"), "big", 100, soon);
+        for (var tenant = 0; tenant < 10; tenant++) await Jobs.EnqueueAsync(new Mail($"small-{tenant}"), soon, Cancel);
+
+        await _host.AdvanceAsync(TimeSpan.FromHours(2));
+
+        await _errands.UntilBegunAsync(11);
+        Assert.Single(_errands.Begun, id => id.StartsWith("big", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Locks_that_do_not_answer_stop_no_other_key()
+    {
+        var answer = new TaskCompletionSource();
+        await StartAsync(job => job.Hold(x => x.Input.Tenant), silo => silo.AddIncomingGrainCallFilter(HangAsync));
+        for (var tenant = 0; tenant < 300; tenant++) await Jobs.EnqueueAsync(new Mail($"hanging-{tenant}"), cancellationToken: Cancel);
+        _errands.EndAll();
+
+        await Jobs.EnqueueManyAsync(new Mail("sound"), "sound", 5);
+
+        await _errands.UntilBegunAsync(5);
+        Assert.All(_errands.Begun, id => Assert.StartsWith("sound", id, StringComparison.Ordinal));
+        answer.SetResult();
+        await Jobs.UntilCountAsync(JobStatus.Succeeded, 305);
+
+        async Task HangAsync(IIncomingGrainCallContext call)
+        {
+            if (call.Grain is ILockGrain && $"{call.TargetId.Key}".StartsWith("hanging", StringComparison.Ordinal)) await answer.Task;
+            await call.Invoke();
+        }
+    }
+
+    private async Task StartAsync(Action<JobBuilder<Mail>> limit, Action<ISiloBuilder>? silo = null)
+        => _host = await ActorsTestHost.StartAsync(actors => _errands.AddTo(actors.AddJob<SendMail, Mail>(limit)), silo);
+}
