@@ -80,7 +80,8 @@ internal static class JobStates
     {
         if (job.LastError is null && WaitsInLane(job, now))
         {
-            return new SagaError(job.Step, SagaErrorCodes.HeldBack, $"It waits for its turn at the lock '{job.Job!.Place!.Lock}'.");
+            var reason = $"It waits for its turn, which needs room in the lock '{job.Job!.Place!.Lock}' and in its other limits.";
+            return new SagaError(job.Step, SagaErrorCodes.HeldBack, reason);
         }
 
         if (job.Job!.Cancellation is not { } cancellation) return job.LastError;

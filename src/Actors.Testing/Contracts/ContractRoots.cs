@@ -5,7 +5,6 @@ using Actors.Contracts;
 using Actors.Entities;
 using Actors.Jobs;
 using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using Actors.Subscriptions;
 
 namespace Actors.Testing.Contracts;

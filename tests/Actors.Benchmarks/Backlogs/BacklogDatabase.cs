@@ -81,7 +81,7 @@ internal sealed class BacklogDatabase(PostgresServer server) : IAsyncDisposable
         await import.CompleteAsync(cancellationToken);
     }
 
-    // A session reports its writes to the statistics late, unless it is told otherwise. They would count as the application's.
+    // By default, a session reports its writes to the statistics late. They would count as the application's.
     private async Task ExecuteAsync(string sql, CancellationToken cancellationToken)
     {
         await using var command = new NpgsqlCommand(sql, _connection);

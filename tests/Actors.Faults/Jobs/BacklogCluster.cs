@@ -19,6 +19,7 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
     private readonly List<ServerProcess> _servers = [];
     private readonly ConcurrentDictionary<long, long> _kills = [];
     private string? _postgresBooks;
+    private string? _postgresStore;
     private int _turn;
 
     internal BacklogLimits Limits => limits;
@@ -35,12 +36,13 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
         var postgres = (await PostgresServer.TryStartAsync(Cancel))!;
         _servers.Add(postgres);
         _postgresBooks = await postgres.CreateDatabaseAsync("books", Cancel);
+        _postgresStore = await postgres.CreateDatabaseAsync("actors", Cancel);
         var settings = new Dictionary<string, string>
         {
             ["Actors:Clustering:Provider"] = "Redis",
             ["Actors:Storage:Provider"] = "Postgres",
             ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
-            ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
+            ["ConnectionStrings:actors-postgres"] = _postgresStore,
 
             // The server has 200 connections for all silos.
             ["Backlog:Postgres"] = $"{_postgresBooks};Maximum Pool Size=20;Timeout=120",
@@ -51,7 +53,7 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
 
     internal Task StartOnSqliteAsync()
     {
-        AddSilo([]);
+        AddSilo(new() { ["Actors:Data"] = _folder.Combine("data") });
         return StartAsync();
     }
 
@@ -116,6 +118,15 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
     internal Task<List<BacklogJob>> ReadBooksAsync() => QueryAsync(
         """select "Name", "Job", "Tenant" from books""", row => new BacklogJob(row.GetString(0), row.GetString(1), row.GetString(2)));
 
+    /// <summary>Runs a statement in the database of Actors, as an operator would.</summary>
+    internal async Task ExecuteInStoreAsync(string sql)
+    {
+        await using var connection = await OpenAsync(_postgresStore, sqliteFile: "data/actors.db");
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await command.ExecuteNonQueryAsync(Cancel);
+    }
+
     internal Journals ReadJournals() => Journals.Read(_folder.Path, _kills);
 
     public async ValueTask DisposeAsync()
@@ -155,12 +166,18 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
         await CallAsync(HttpMethod.Post, "/backlog/books");
     }
 
+    private async Task<DbConnection> OpenAsync(string? postgres, string sqliteFile)
+    {
+        DbConnection connection = postgres is null
+            ? new SqliteConnection($"Data Source={_folder.Combine(sqliteFile)};Pooling=false")
+            : new NpgsqlConnection(postgres + PostgresServer.Patient);
+        await connection.OpenAsync(Cancel);
+        return connection;
+    }
+
     private async Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read)
     {
-        await using DbConnection connection = _postgresBooks is null
-            ? new SqliteConnection($"Data Source={_folder.Combine("books.db")};Pooling=false")
-            : new NpgsqlConnection(_postgresBooks + PostgresServer.Patient);
-        await connection.OpenAsync(Cancel);
+        await using var connection = await OpenAsync(_postgresBooks, sqliteFile: "books.db");
         await using var command = connection.CreateCommand();
         command.CommandText = sql;
         await using var reader = await command.ExecuteReaderAsync(Cancel);

@@ -62,6 +62,30 @@ public sealed class JobLaneTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Behind_a_blocked_backlog_a_free_key_goes_before_the_newer_jobs_of_many_others()
+    {
+        await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(2));
+        await Jobs.EnqueueManyAsync(new Mail("blocked"), "blocked", 60);
+        var gate = await Jobs.EnqueueAsync(new Mail("gate"), cancellationToken: Cancel);
+        await _errands.UntilBegunAsync(gate.Id);
+        await EnqueueRoundAsync("older");
+        var free = await Jobs.EnqueueAsync(new Mail("free"), cancellationToken: Cancel);
+        await EnqueueRoundAsync("newer");
+
+        _errands.End(gate.Id);
+        await _errands.UntilBegunAsync(free.Id);
+
+        // Jobs that are pulled together can begin in any order.
+        Assert.InRange(_errands.Begun.Count(id => id.StartsWith("newer", StringComparison.Ordinal)), 0, 10);
+
+        Task EnqueueRoundAsync(string round) => Parallel.ForAsync(0, 150, Cancel, async (tenant, _) =>
+        {
+            _errands.End($"{round}-{tenant}");
+            await Jobs.EnqueueAsync(new Mail($"t{tenant}"), new JobOptions { Id = $"{round}-{tenant}" }, Cancel);
+        });
+    }
+
+    [Fact]
     public async Task Locks_that_do_not_answer_stop_no_other_key()
     {
         var answer = new TaskCompletionSource();

@@ -3,8 +3,8 @@ using Actors.Storage.Queries;
 namespace Actors.Jobs;
 
 /// <summary>
-/// Finds the jobs of a class that wait behind the backlog of full locks. It walks over the due jobs once to learn their lanes, and then
-/// reads only the first jobs of those. Use it only on the scheduler of the queue's grain.
+/// Finds the jobs of a class that wait behind the backlog of full locks. It walks over the due jobs once, and knows a lane while that has
+/// a job which the walk has passed. It reads only the first jobs of those lanes. Use it only on the scheduler of the queue's grain.
 /// </summary>
 /// <param name="name">The name of the jobs.</param>
 /// <param name="reader">Reads the databases.</param>
@@ -14,8 +14,11 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
     private const int StepLength = 2_000;
     private const int CheckedLanesMax = 500;
 
-    /// <summary>The walk rests while this many lanes may have room. Their jobs are older than those that it would find.</summary>
+    /// <summary>A step of the walk ends when this many lanes may have room.</summary>
     private const int OpenLanesMax = 100;
+
+    /// <summary>The walk rests while this many lanes may have room. Each has an older job than those that it would find.</summary>
+    private const int OpenLanesMin = 50;
 
     private static readonly TimeProvider Time = TimeProvider.System;
 
@@ -24,6 +27,7 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
 
     private readonly HashSet<string?> _lanes = [];
     private EntryScan _nextStep = QueueEntries.Oldest(name, from: null, StepLength);
+    private DateTimeOffset _reached;
     private string? _lastChecked;
     private long? _walkedAt;
     private long _checkedAt = Time.GetTimestamp();
@@ -37,10 +41,10 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
     /// <param name="cancellationToken">Stops waiting.</param>
     internal async Task<List<QueuedJob>> ReadHeadsAsync(int perLane, Func<string, bool> isFull, CancellationToken cancellationToken)
     {
-        var room = OpenLanesMax - _lanes.Count(lane => lane is null || !isFull(lane));
+        var open = _lanes.Count(lane => lane is null || !isFull(lane));
         var isWalkDue = _walkedAt is not { } walked || Time.GetElapsedTime(walked) >= period / 4;
-        if (room > 0 && isWalkDue) await WalkAsync(room, cancellationToken);
-        if (room > 0 && Time.GetElapsedTime(_checkedAt) >= period / 2) await CheckAsync(room, cancellationToken);
+        if (open < OpenLanesMin && isWalkDue) await WalkAsync(OpenLanesMax - open, cancellationToken);
+        if (Time.GetElapsedTime(_checkedAt) >= period / 2) await CheckAsync(cancellationToken);
 
         // The lane without a lock has the jobs that come back with theirs, at their first place.
         _lanes.Add(null);
@@ -48,7 +52,9 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
         var parts = await reader.AskAllAsync((scanner, share) => scanner.ScanAsync(scans, share, cancellationToken));
         var found = parts.SelectMany(part => part).SelectMany(lane => lane).Select(head => QueueEntries.ReadHead(name, head));
         List<QueuedJob> heads = [.. found.Where(job => job.IsDue)];
-        _lanes.IntersectWith(heads.Select(job => job.Lock));
+
+        // A lane with only newer jobs would let the walk rest before older ones. The walk finds it again.
+        _lanes.IntersectWith(heads.Where(job => job.At <= _reached).Select(job => job.Lock));
         return heads;
     }
 
@@ -59,6 +65,7 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
         var due = found.Where(one => one.Job.IsDue).OrderBy(one => one.Entry, StringComparer.Ordinal).Take(StepLength).ToList();
         foreach (var (index, (entry, job)) in due.Index())
         {
+            if (job.At > _reached) _reached = job.At;
             if (_lanes.Add(job.Lock)) room--;
             if (room > 0 && index < StepLength - 1) continue;
 
@@ -74,7 +81,7 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
     }
 
     /// <summary>Goes round all lanes, some at a time. That finds a job which has got a place that the walk has passed.</summary>
-    private async Task CheckAsync(int room, CancellationToken cancellationToken)
+    private async Task CheckAsync(CancellationToken cancellationToken)
     {
         var scan = QueueEntries.Heads(name, _lastChecked, CheckedLanesMax);
         var parts = await reader.AskAllAsync((scanner, share) => scanner.ScanGroupsAsync(scan, share, cancellationToken));
@@ -82,7 +89,7 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
         _checkedAt = Time.GetTimestamp();
 
         var heads = parts.SelectMany(part => part).Select(head => QueueEntries.ReadHead(name, head));
-        var missed = heads.Where(job => job.IsDue && !_lanes.Contains(job.Lock)).OrderBy(job => job.At);
-        _lanes.UnionWith([.. missed.Take(room).Select(job => job.Lock)]);
+        var missed = heads.Where(job => job.At < _reached && !_lanes.Contains(job.Lock)).OrderBy(job => job.At);
+        _lanes.UnionWith([.. missed.Take(OpenLanesMax).Select(job => job.Lock)]);
     }
 }
