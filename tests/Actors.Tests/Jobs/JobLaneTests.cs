@@ -1,8 +1,10 @@
 using Actors.Jobs;
 using Actors.Locks;
+using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using static Actors.Tests.Jobs.Errands;
 
 namespace Actors.Tests.Jobs;
@@ -23,17 +25,17 @@ public sealed class JobLaneTests : IAsyncDisposable
         await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(1).Retry(2, TimeSpan.FromSeconds(4)));
         var failing = await Jobs.EnqueueAsync(new Mail("failing"), cancellationToken: Cancel);
         await _errands.UntilBegunAsync(failing.Id);
-        List<string> others = [];
-        for (var tenant = 0; tenant < 8; tenant++) others.AddRange(await Jobs.EnqueueManyAsync(new Mail($"t{tenant}"), $"t{tenant}", 1));
+        for (var tenant = 0; tenant < 8; tenant++) await Jobs.EnqueueAsync(new Mail($"t{tenant}"), cancellationToken: Cancel);
         await _host.Services.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Cancel);
 
         _errands.Fail(failing.Id);
-        await _errands.UntilBegunAsync(others[0]);
+        await _errands.UntilBegunAsync(2);
         await Eventually.HoldsAsync(async () => (await failing.DescribeAsync(Cancel)).Status == JobStatus.Retrying);
         await _host.AdvanceAsync(TimeSpan.FromSeconds(10));
         await Eventually.StepAsync(() => _errands.Begun.Count(id => id == failing.Id) == 2, EndNextAsync);
 
-        Assert.DoesNotContain(others[^1], _errands.Begun[.._errands.Begun.LastIndexOf(failing.Id)]);
+        // Behind all others, it would have the index 9.
+        Assert.InRange(_errands.Begun.LastIndexOf(failing.Id), 2, 6);
 
         async Task EndNextAsync()
         {
@@ -62,27 +64,33 @@ public sealed class JobLaneTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Behind_a_blocked_backlog_a_free_key_goes_before_the_newer_jobs_of_many_others()
+    public async Task Behind_a_blocked_backlog_a_free_key_is_found_before_the_newer_jobs_of_many_others()
     {
-        await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(2));
+        // Jobs that are pulled together race for their slots. So the only slot stays in use, and the test takes the jobs itself.
+        await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(1));
         await Jobs.EnqueueManyAsync(new Mail("blocked"), "blocked", 60);
-        var gate = await Jobs.EnqueueAsync(new Mail("gate"), cancellationToken: Cancel);
-        await _errands.UntilBegunAsync(gate.Id);
+        await _errands.UntilBegunAsync(1);
         await EnqueueRoundAsync("older");
         var free = await Jobs.EnqueueAsync(new Mail("free"), cancellationToken: Cancel);
         await EnqueueRoundAsync("newer");
+        var reader = new QueueReader(_host.Services.GetRequiredService<StoreListings>(), NullLogger.Instance);
+        var finder = new LaneFinder(free.Name, reader, TimeSpan.Zero);
+        List<string> taken = [];
 
-        _errands.End(gate.Id);
-        await _errands.UntilBegunAsync(free.Id);
+        await Eventually.StepAsync(() => taken.Contains(free.Id), TakeOldestAsync);
 
-        // Jobs that are pulled together can begin in any order.
-        Assert.InRange(_errands.Begun.Count(id => id.StartsWith("newer", StringComparison.Ordinal)), 0, 10);
+        Assert.DoesNotContain(taken[..taken.IndexOf(free.Id)], id => id.StartsWith("newer", StringComparison.Ordinal));
 
         Task EnqueueRoundAsync(string round) => Parallel.ForAsync(0, 150, Cancel, async (tenant, _) =>
+            await Jobs.EnqueueAsync(new Mail($"t{tenant}"), new JobOptions { Id = $"{round}-{tenant}" }, Cancel));
+
+        async Task TakeOldestAsync()
         {
-            _errands.End($"{round}-{tenant}");
-            await Jobs.EnqueueAsync(new Mail($"t{tenant}"), new JobOptions { Id = $"{round}-{tenant}" }, Cancel);
-        });
+            var heads = await finder.ReadHeadsAsync(perLane: 3, isFull: name => name == "blocked", Cancel);
+            List<string> oldest = [.. heads.Where(job => job.Lock != "blocked").OrderBy(job => job.At).Take(40).Select(job => job.Id)];
+            taken.AddRange(oldest);
+            await Task.WhenAll(oldest.Select(id => Jobs.Get(free.Name, id).CancelAsync(cancellationToken: Cancel)));
+        }
     }
 
     [Fact]

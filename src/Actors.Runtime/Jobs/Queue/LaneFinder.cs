@@ -35,7 +35,7 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
     /// <summary>Whether the walk has yet to reach some jobs whose time has come.</summary>
     internal bool IsBehind => _walkedAt is null;
 
-    /// <summary>Returns the first jobs of each known lane whose time has come.</summary>
+    /// <summary>Returns the first jobs of each lane, as far as the walk has come.</summary>
     /// <param name="perLane">How many of each lane.</param>
     /// <param name="isFull">Whether a lock had no room when it was last asked.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -51,10 +51,10 @@ internal sealed class LaneFinder(string name, QueueReader reader, TimeSpan perio
         List<EntryScan> scans = [.. _lanes.Select(lane => QueueEntries.Lane(name, lane, perLane))];
         var parts = await reader.AskAllAsync((scanner, share) => scanner.ScanAsync(scans, share, cancellationToken));
         var found = parts.SelectMany(part => part).SelectMany(lane => lane).Select(head => QueueEntries.ReadHead(name, head));
-        List<QueuedJob> heads = [.. found.Where(job => job.IsDue)];
 
-        // A lane with only newer jobs would let the walk rest before older ones. The walk finds it again.
-        _lanes.IntersectWith(heads.Where(job => job.At <= _reached).Select(job => job.Lock));
+        // A newer job would overtake the lanes that are not known yet. The walk finds its lane again.
+        List<QueuedJob> heads = [.. found.Where(job => job.IsDue && job.At <= _reached)];
+        _lanes.IntersectWith(heads.Select(job => job.Lock));
         return heads;
     }
 
