@@ -32,16 +32,16 @@ public sealed class JobLaneTests : IAsyncDisposable
         await _errands.UntilBegunAsync(2);
         await Eventually.HoldsAsync(async () => (await failing.DescribeAsync(Cancel)).Status == JobStatus.Retrying);
         await _host.AdvanceAsync(TimeSpan.FromSeconds(10));
-        await Eventually.StepAsync(() => _errands.Begun.Count(id => id == failing.Id) == 2, EndNextAsync);
 
-        // Behind all others, it would have the index 9.
-        Assert.InRange(_errands.Begun.LastIndexOf(failing.Id), 2, 6);
+        await Eventually.HoldsAsync(IsFirstOfSeveralAsync, "the retry is the first of the jobs that wait");
+        _errands.EndAll();
+        await Jobs.UntilCountAsync(JobStatus.Succeeded, 9);
 
-        async Task EndNextAsync()
+        // Jobs that are pulled together race for their slots, so only the queue shows their order.
+        async Task<bool> IsFirstOfSeveralAsync()
         {
-            var begun = _errands.Begun;
-            _errands.End(begun[^1]);
-            await _errands.UntilBegunAsync(begun.Count + 1);
+            var heads = await NewFinder(failing.Name).ReadHeadsAsync(perLane: 1, isFull: _ => false, Cancel);
+            return heads.Count > 1 && heads.MinBy(job => job.At)!.Id == failing.Id;
         }
     }
 
@@ -73,8 +73,7 @@ public sealed class JobLaneTests : IAsyncDisposable
         await EnqueueRoundAsync("older");
         var free = await Jobs.EnqueueAsync(new Mail("free"), cancellationToken: Cancel);
         await EnqueueRoundAsync("newer");
-        var reader = new QueueReader(_host.Services.GetRequiredService<StoreListings>(), NullLogger.Instance);
-        var finder = new LaneFinder(free.Name, reader, TimeSpan.Zero);
+        var finder = NewFinder(free.Name);
         List<string> taken = [];
 
         await Eventually.StepAsync(() => taken.Contains(free.Id), TakeOldestAsync);
@@ -114,6 +113,9 @@ public sealed class JobLaneTests : IAsyncDisposable
             await call.Invoke();
         }
     }
+
+    private LaneFinder NewFinder(string name)
+        => new(name, new QueueReader(_host.Services.GetRequiredService<StoreListings>(), NullLogger.Instance), TimeSpan.FromMinutes(1));
 
     private async Task StartAsync(Action<JobBuilder<Mail>> limit, Action<ISiloBuilder>? silo = null)
         => _host = await ActorsTestHost.StartAsync(actors => _errands.AddTo(actors.AddJob<SendMail, Mail>(limit)), silo);

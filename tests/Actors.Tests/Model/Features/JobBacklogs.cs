@@ -76,7 +76,8 @@ internal sealed class JobBacklogs : Feature
             }
 
             var expected = job.IsCancelled ? JobStatus.Cancelled : JobStatus.Succeeded;
-            World.Require(found.Status == expected && hasRun != job.IsCancelled, "A job leaves the queue, and runs unless cancelled", detail);
+            var isRight = found.Status == expected && hasRun != job.IsCancelled;
+            World.Require(isRight, "A job leaves the queue, and runs unless cancelled", detail);
             _open.Remove(job);
         }
     }
