@@ -13,6 +13,9 @@ internal abstract class Feature
 
     internal World World { get; set; } = null!;
 
+    /// <summary>Whether its methods may be running. They take real time, so a long jump of the clock would make them time out.</summary>
+    internal virtual bool MayBeRunning => false;
+
     protected ActorsClient Client => World.Host.Client;
 
     /// <summary>Registers what the feature needs in each node, whichever build it runs.</summary>

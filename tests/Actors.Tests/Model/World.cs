@@ -97,7 +97,12 @@ internal sealed class World
     internal async Task AdvanceAsync(TimeSpan time)
     {
         // What is due already belongs to the time before a long jump.
-        if (time > RetryDelay) await Host.AdvanceAsync(TimeSpan.Zero);
+        if (time > RetryDelay)
+        {
+            await Host.AdvanceAsync(TimeSpan.Zero);
+            if (_features.Any(feature => feature.MayBeRunning)) await SettleAsync();
+        }
+
         await Host.AdvanceAsync(time, _postgres is null ? null : _postgres.AdvanceAsync);
     }
 

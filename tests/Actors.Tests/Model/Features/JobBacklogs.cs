@@ -12,6 +12,8 @@ internal sealed class JobBacklogs : Feature
     private readonly List<Expected> _open = [];
     private readonly Log _log = new();
 
+    internal override bool MayBeRunning => _open.Exists(job => job.DueAt <= World.Now);
+
     internal override void AddTo(ActorsBuilder actors)
     {
         actors.AddJob<Worker, Flyer>(job => job.Retry(attempts: 1).ConcurrencyMax(Slots));
