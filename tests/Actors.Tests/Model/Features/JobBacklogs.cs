@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Actors.Jobs;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Model.Features;
@@ -25,18 +26,24 @@ internal sealed class JobBacklogs : Feature
     [Step(2)]
     internal async Task EnqueueBacklog(ModelAccount account, int choice)
     {
-        (string Name, object Input)[] classes = [("flyer", new Flyer()), ("notice", new Notice()), ("entry", new Entry(account.Id))];
+        // With a key of their own, they wait for no job of an earlier step.
+        var checksOrder = choice % 12 == 11;
+        var entry = new Entry(checksOrder ? World.NewName("tenant") : account.Id);
+        (string Name, object Input)[] classes = [("flyer", new Flyer()), ("notice", new Notice()), ("entry", entry)];
         var (name, input) = classes[choice % classes.Length];
 
         // Jobs that wait for the same time are a backlog when it comes, however fast they are.
         TimeSpan? delay = choice % 2 == 0 ? TimeSpan.FromHours(3) : null;
-        for (var index = 0; index < 4 + (choice % 11); index++)
+        var count = 4 + (choice % 11);
+        for (var index = 0; index < count; index++)
         {
-            var job = new Expected(name, World.NewName("queued"), account.Id, World.Now + (delay ?? TimeSpan.Zero), delay is not null);
+            var job = new Expected(name, World.NewName("queued"), account.Id, World.Now + (delay ?? TimeSpan.Zero));
             _open.Add(job);
             if (index == choice % 7) World.Host.LoseReply(job.Id);
             await Client.Jobs.EnqueueAsync(input, new JobOptions { Id = job.Id, Delay = delay });
         }
+
+        if (checksOrder) await CheckOrderAsync([.. _open.TakeLast(count).Select(job => job.Id)]);
     }
 
     [Step]
@@ -65,7 +72,6 @@ internal sealed class JobBacklogs : Feature
     internal override async Task CheckAsync()
     {
         World.Require(_log.Excesses.IsEmpty, "A backlog exceeds no limit", string.Join(", ", _log.Excesses));
-        CheckOrder();
         foreach (var job in _open.ToList())
         {
             var found = await Client.Jobs.Get(job.Name, job.Id).DescribeAsync();
@@ -84,15 +90,12 @@ internal sealed class JobBacklogs : Feature
         }
     }
 
-    /// <summary>A delay counts from a moment of each job's own start, so only jobs without one have the order of their calls.</summary>
-    private void CheckOrder()
+    /// <summary>A job that loses its lease as it starts can be passed. So this waits before the clock jumps or the node restarts.</summary>
+    private async Task CheckOrderAsync(List<string> lane)
     {
-        var begun = _log.Begun.Distinct().ToList();
-        foreach (var lane in _open.Where(job => job is { Name: "entry", IsDelayed: false }).GroupBy(job => job.Tenant, job => job.Id))
-        {
-            var order = begun.FindAll(lane.Contains);
-            World.Require(order.SequenceEqual(lane.Where(begun.Contains)), "The jobs of one key begin in order", string.Join(' ', order));
-        }
+        await Eventually.HoldsAsync(() => lane.TrueForAll(_log.Begun.Contains), "the jobs of the key have begun");
+        List<string> order = [.. _log.Begun.Distinct().Where(lane.Contains)];
+        World.Require(order.SequenceEqual(lane), "The jobs of one key begin in order", string.Join(' ', order));
     }
 
     internal sealed record Flyer;
@@ -129,7 +132,7 @@ internal sealed class JobBacklogs : Feature
         }
     }
 
-    private sealed record Expected(string Name, string Id, string Tenant, DateTimeOffset DueAt, bool IsDelayed)
+    private sealed record Expected(string Name, string Id, string Tenant, DateTimeOffset DueAt)
     {
         internal bool IsCancelled { get; set; }
     }
