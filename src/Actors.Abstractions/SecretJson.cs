@@ -126,7 +126,11 @@ public static class SecretJson
 }
 
 /// <summary>The caller has sent back what was shown instead of a secret. It would overwrite the secret.</summary>
-internal sealed class HiddenSecretException() : JsonException($"'{SecretJson.Hidden}' stands for a secret that is not shown. Send the secret itself.");
+internal sealed class HiddenSecretException(string? path = null) : JsonException(
+    $"'{SecretJson.Hidden}' stands for a secret that is not shown. Send the secret itself.",
+    path,
+    lineNumber: null,
+    bytePositionInLine: null);
 
 /// <summary>Creates the converters of secrets.</summary>
 /// <param name="own">The member's own converter, if it has one.</param>

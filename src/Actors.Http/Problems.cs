@@ -129,7 +129,9 @@ public static class Problems
             return;
         }
 
-        if (row.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden) context.RequestServices.GetRequiredService<CallerRefusals>().Report(context, refusal);
+        // An application that uses only UseActorsProblems has none of our services.
+        var isAboutCaller = row.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
+        if (isAboutCaller) context.RequestServices.GetService<CallerRefusals>()?.Report(context, refusal);
         if (refusal.Code == ActorsErrorCode.Overloaded) ConnectionGate.CloseIfBehind(context);
         var problem = BodyOf(context, refusal, status);
         if (refusal.Facts.TryGetValue("retryAfterSeconds", out var seconds)) context.Response.Headers.RetryAfter = seconds;

@@ -83,7 +83,8 @@ internal static class DateOffsets
 }
 
 /// <summary>A date does not say in which zone it is.</summary>
-internal sealed class MissingOffsetException : JsonException
+internal sealed class MissingOffsetException(string? path = null)
+    : JsonException(message: null, path, lineNumber: null, bytePositionInLine: null)
 {
     public override string Message => $"The date at {Path} has no offset. Use one such as 2026-01-31T12:00:00+02:00.";
 }

@@ -25,6 +25,7 @@ internal sealed class WireSamples
         var type = value.GetType();
         if (type.IsEnum) return value.ToString();
         if (IsMessage(type)) return ShowMessage(value);
+        if (value is Exception exception) return exception.Message;
         if (value is string || value is not IEnumerable items) return JsonSerializer.SerializeToNode(value);
 
         // An ImmutableArray that an earlier release did not send cannot be enumerated.
@@ -54,6 +55,8 @@ internal sealed class WireSamples
         if (type == typeof(Guid)) return new Guid(number, 0, 0, new byte[8]);
         if (type == typeof(TimeSpan)) return TimeSpan.FromSeconds(number);
         if (type == typeof(DateTimeOffset)) return DateTimeOffset.UnixEpoch.AddDays(number);
+        if (type == typeof(Exception)) return new TimeoutException($"text-{number}");
+        if (type == typeof(Dictionary<object, object>)) return new Dictionary<object, object> { ["key"] = number };
         if (type.IsEnum) return Enum.GetValues(type).Cast<object>().Last();
         if (type.IsPrimitive) return Convert.ChangeType(number, type, CultureInfo.InvariantCulture);
         return IsMessage(type) ? CreateMessage(type) : CreateCollection(type);

@@ -1,0 +1,78 @@
+using Actors.Contracts;
+using Actors.Hosting;
+using Actors.Jobs;
+using Actors.Sagas;
+
+namespace Actors.Exceptions;
+
+[RegisterConverter]
+internal sealed class ActorsSetupConverter(IServiceProvider services) : ExceptionConverter<ActorsSetupException>(services)
+{
+    protected override ActorsSetupException Create(ExceptionSurrogate sent) => new(sent.Message);
+}
+
+[RegisterConverter]
+internal sealed class JobFailedConverter(IServiceProvider services) : ExceptionConverter<JobFailedException>(services)
+{
+    protected override JobFailedException Create(ExceptionSurrogate sent) => new(sent.Message);
+}
+
+[RegisterConverter]
+internal sealed class SagaDataConverter(IServiceProvider services) : ExceptionConverter<SagaDataException>(services)
+{
+    protected override SagaDataException Create(ExceptionSurrogate sent) => new(sent.Message);
+}
+
+[RegisterConverter]
+internal sealed class MissingResultConverter(IServiceProvider services) : ExceptionConverter<MissingResultException>(services)
+{
+    protected override ExceptionSurrogate Describe(MissingResultException exception) => new() { Step = exception.Step };
+
+    protected override MissingResultException Create(ExceptionSurrogate sent) => new(sent.Step!, sent.Message);
+}
+
+[RegisterConverter]
+internal sealed class NotStartedConverter(IServiceProvider services) : ExceptionConverter<NotStartedException>(services)
+{
+    protected override NotStartedException Create(ExceptionSurrogate sent) => new();
+}
+
+[RegisterConverter]
+internal sealed class StepTargetConverter(IServiceProvider services) : ExceptionConverter<StepTargetException>(services)
+{
+    protected override ExceptionSurrogate Describe(StepTargetException exception) => new() { IsMissing = exception.IsMissing };
+
+    protected override StepTargetException Create(ExceptionSurrogate sent) => new(sent.Message) { IsMissing = sent.IsMissing };
+}
+
+[RegisterConverter]
+internal sealed class LoopListConverter(IServiceProvider services) : ExceptionConverter<LoopListException>(services)
+{
+    protected override ExceptionSurrogate Describe(LoopListException exception) => new() { Code = exception.Code };
+
+    protected override LoopListException Create(ExceptionSurrogate sent) => new(sent.Code!, sent.Message);
+}
+
+[RegisterConverter]
+internal sealed class UpgradeConverter(IServiceProvider services) : ExceptionConverter<UpgradeException>(services)
+{
+    protected override ExceptionSurrogate Describe(UpgradeException exception) => new() { JsonPath = exception.Path };
+
+    protected override UpgradeException Create(ExceptionSurrogate sent) => new(sent.Message, sent.JsonPath!, sent.InnerStandIn!);
+}
+
+[RegisterConverter]
+internal sealed class MissingOffsetConverter(IServiceProvider services) : ExceptionConverter<MissingOffsetException>(services)
+{
+    protected override ExceptionSurrogate Describe(MissingOffsetException exception) => new() { JsonPath = exception.Path };
+
+    protected override MissingOffsetException Create(ExceptionSurrogate sent) => new(sent.JsonPath);
+}
+
+[RegisterConverter]
+internal sealed class HiddenSecretConverter(IServiceProvider services) : ExceptionConverter<HiddenSecretException>(services)
+{
+    protected override ExceptionSurrogate Describe(HiddenSecretException exception) => new() { JsonPath = exception.Path };
+
+    protected override HiddenSecretException Create(ExceptionSurrogate sent) => new(sent.JsonPath);
+}
