@@ -40,7 +40,7 @@ internal sealed partial class OutboxReporter(
         }
     }
 
-    internal static OutboxReporter Create<TContext>(IServiceProvider provider, ContextOutbox outbox)
+    internal static OutboxReporter Create<TContext>(IServiceProvider provider, DbContextOutbox outbox)
         where TContext : DbContext
     {
         var census = () => outbox.Instruments.Census;

@@ -26,12 +26,12 @@ public static class ActorsOutboxServiceCollectionExtensions
         where TContext : DbContext
     {
         ArgumentNullException.ThrowIfNull(services);
-        if (ContextOutbox.IsAdded(services, typeof(TContext))) return services;
+        if (DbContextOutbox.IsAdded(services, typeof(TContext))) return services;
 
         services.TryAddSingleton(TimeProvider.System);
         services.AddMetrics();
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(OutboxOptions<>)));
-        ContextOutbox.Add<TContext>(services);
+        DbContextOutbox.Add<TContext>(services);
         services.AddSingleton(provider => OutboxOf(provider).CreateOutbox<TContext>());
 
         // A build that generates OpenAPI starts the application, but must not touch its database.
@@ -49,6 +49,6 @@ public static class ActorsOutboxServiceCollectionExtensions
             tags: null));
         return services;
 
-        static ContextOutbox OutboxOf(IServiceProvider provider) => ContextOutbox.Find(provider, typeof(TContext))!;
+        static DbContextOutbox OutboxOf(IServiceProvider provider) => DbContextOutbox.Find(provider, typeof(TContext))!;
     }
 }

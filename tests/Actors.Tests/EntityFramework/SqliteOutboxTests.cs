@@ -115,7 +115,7 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
     [Fact]
     public async Task The_relay_gives_a_pooled_context_back_with_a_closed_connection()
     {
-        await ContextOutbox.Find(_app.Host.Services, typeof(Books))!.Table.CountAsync(Cancel);
+        await DbContextOutbox.Find(_app.Host.Services, typeof(Books))!.Table.CountAsync(Cancel);
         Books[] pooled = [.. Enumerable.Range(0, 8).Select(_ => _app.NewContext())];
 
         foreach (var books in pooled) await books.Lines.AnyAsync(Cancel);

@@ -7,20 +7,20 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
-/// Follows the saves and commits of the contexts that have added a message. Unlike an interceptor, a listener needs no place in their
-/// options, which a test may have built by hand.
+/// Follows the saves and commits of each <see cref="DbContext"/> that has added a message. Unlike an interceptor, a listener needs no
+/// place in the options, which a test may have built by hand.
 /// </summary>
-internal sealed class ContextEvents : IObserver<KeyValuePair<string, object?>>
+internal sealed class DbContextEvents : IObserver<KeyValuePair<string, object?>>
 {
-    private static readonly ConditionalWeakTable<DbContext, ContextMessages> Contexts = [];
+    private static readonly ConditionalWeakTable<DbContext, DbContextMessages> Contexts = [];
     private static readonly ConditionalWeakTable<DiagnosticListener, Lazy<IDisposable>> Subscriptions = [];
 
-    private static readonly Dictionary<string, Action<ContextMessages, DbContextEventData>> Handlers = new()
+    private static readonly Dictionary<string, Action<DbContextMessages, DbContextEventData>> Handlers = new()
     {
         [CoreEventId.SaveChangesCompleted.Name!] = (messages, _) => messages.CompleteSave(),
         [CoreEventId.SaveChangesFailed.Name!] = (messages, data) => messages.FailSave(((DbContextErrorEventData)data).Exception),
-        [CoreEventId.SaveChangesCanceled.Name!] = (messages, _) => messages.Unsaved.EndSave(),
-        [CoreEventId.OptimisticConcurrencyException.Name!] = (messages, _) => messages.Unsaved.EndSave(),
+        [CoreEventId.SaveChangesCanceled.Name!] = (messages, _) => messages.EndSave(),
+        [CoreEventId.OptimisticConcurrencyException.Name!] = (messages, _) => messages.EndSave(),
         [RelationalEventId.TransactionCommitting.Name!] = (messages, data) => messages.BeginCommit(IdOf(data)),
         [RelationalEventId.TransactionCommitted.Name!] = (messages, data) => messages.Uncommitted.CompleteCommit(IdOf(data)),
         [RelationalEventId.TransactionError.Name!] = (messages, data) => messages.Uncommitted.Fail((TransactionErrorEventData)data),
@@ -42,17 +42,19 @@ internal sealed class ContextEvents : IObserver<KeyValuePair<string, object?>>
     }
 
     /// <summary>Returns null if the context has never added a message.</summary>
-    internal static ContextMessages? Find(DbContext? context)
+    internal static DbContextMessages? Find(DbContext? context)
         => context is not null && Contexts.TryGetValue(context, out var messages) ? messages : null;
 
-    internal static ContextMessages Follow(DbContext context, Handover handover)
+    internal static DbContextMessages Follow(DbContext context, Handover handover)
     {
         if (Find(context) is { } followed) return followed;
 
         var listener = (DiagnosticListener)context.GetService<DiagnosticSource>();
-        _ = Subscriptions.GetValue(listener, static source => new(() => source.Subscribe(new ContextEvents(), Handlers.ContainsKey))).Value;
-        return Contexts.GetValue(context, owner => new ContextMessages(owner, handover));
+        _ = Subscriptions.GetValue(listener, static source => new(() => Subscribe(source))).Value;
+        return Contexts.GetValue(context, owner => new DbContextMessages(owner, handover));
     }
+
+    private static IDisposable Subscribe(DiagnosticListener listener) => listener.Subscribe(new DbContextEvents(), Handlers.ContainsKey);
 
     private static Guid IdOf(DbContextEventData transaction) => ((TransactionEventData)transaction).TransactionId;
 }

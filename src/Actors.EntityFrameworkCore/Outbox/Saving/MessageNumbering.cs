@@ -71,13 +71,7 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
         }
     }
 
-    /// <summary>A save that is still in progress has a transaction of its own.</summary>
-    private static List<long> TakeBeforeCommit(DbContext? context) => ContextEvents.Find(context) switch
-    {
-        null => [],
-        { Unsaved: { ChangesRows: true } unsaved } => unsaved.ReadNumbers(),
-        var messages => messages.TakeProvisionalNumbers(),
-    };
+    private static List<long> TakeBeforeCommit(DbContext? context) => DbContextEvents.Find(context)?.TakeNumbersBeforeCommit() ?? [];
 
     private static void Renumber(DbContext? context, List<long> numbers)
     {
@@ -148,7 +142,7 @@ internal sealed class MessageNumbering : SaveChangesInterceptor, IDbTransactionI
     /// <summary>The commit of an ambient or a foreign transaction comes without notice, so each of its saves must do this.</summary>
     private List<long> TakeAfterSave(DbContext context)
     {
-        if (ContextEvents.Find(context) is not { } messages) return [];
+        if (DbContextEvents.Find(context) is not { } messages) return [];
 
         var transaction = context.Database.CurrentTransaction;
         var isForeign = _foreign.TryGetValue(context, out var given) && given.Value == transaction?.TransactionId;

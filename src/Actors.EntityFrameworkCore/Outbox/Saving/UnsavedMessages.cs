@@ -15,15 +15,6 @@ internal sealed class UnsavedMessages(DbContext context)
     private int _endedSaves;
     private int? _countAtSave;
 
-    /// <summary>Whether the save in progress writes to the relay's table.</summary>
-    internal bool IsDatabaseChecked { get; set; }
-
-    /// <summary>Whether the save in progress updates or deletes rows, so that its messages need new numbers.</summary>
-    internal bool ChangesRows { get; set; }
-
-    /// <summary>Whether the save in progress has sent what would commit it.</summary>
-    internal bool MayCommit { get; set; }
-
     /// <summary>The application can have cleared the context.</summary>
     internal bool HasAny => _all.Exists(IsUnsaved);
 
@@ -63,9 +54,6 @@ internal sealed class UnsavedMessages(DbContext context)
     {
         _endedSaves++;
         _countAtSave = null;
-        IsDatabaseChecked = false;
-        ChangesRows = false;
-        MayCommit = false;
         if (HasAny) return;
 
         ForgetSaved();

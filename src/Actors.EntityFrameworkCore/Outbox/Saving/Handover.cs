@@ -7,7 +7,7 @@ namespace Actors.EntityFrameworkCore;
 /// </summary>
 internal sealed class Handover(OutboxDatabase database, MemoryRows memory, TargetQueue queue)
 {
-    /// <summary>Sweeps find the others. Otherwise a bulk would hold up the commits after it.</summary>
+    /// <summary>How many targets one commit names. Sweeps find the rest, so that a bulk does not delay later commits.</summary>
     private const int TargetsPerCommit = 100;
 
     /// <summary>Call it before a commit. Removes the messages that a rollback to a savepoint has taken back.</summary>

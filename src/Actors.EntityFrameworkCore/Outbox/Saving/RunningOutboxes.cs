@@ -6,14 +6,14 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>The outboxes of this process, for contexts whose options were built by hand, and so lead to no application.</summary>
 internal static class RunningOutboxes
 {
-    private static ImmutableList<ContextOutbox> s_all = [];
+    private static ImmutableList<DbContextOutbox> s_all = [];
 
-    internal static void Add(ContextOutbox outbox) => ImmutableInterlocked.Update(ref s_all, all => all.Add(outbox));
+    internal static void Add(DbContextOutbox outbox) => ImmutableInterlocked.Update(ref s_all, all => all.Add(outbox));
 
-    internal static void Remove(ContextOutbox outbox) => ImmutableInterlocked.Update(ref s_all, all => all.Remove(outbox));
+    internal static void Remove(DbContextOutbox outbox) => ImmutableInterlocked.Update(ref s_all, all => all.Remove(outbox));
 
     /// <summary>Returns the newest outbox that delivers from the database of a context, or null.</summary>
-    internal static ContextOutbox? Find(DbContext context)
+    internal static DbContextOutbox? Find(DbContext context)
     {
         var database = DatabaseFacts.IdentityOf(context);
         return s_all.FindLast(outbox => outbox.ContextType.IsInstanceOfType(context) && outbox.Database.Is(database));

@@ -34,7 +34,7 @@ internal sealed class StrategyRuns
     });
 
     /// <summary>Call it for SQL whose effect on the rows is unknown.</summary>
-    internal static void NoteOtherWrite() => Use(runs => runs._current.Writes.IsComplete = false);
+    internal static void NoteOtherWrite() => Use(runs => runs._current.Writes.AddUnknown());
 
     // A protected member. No event of a context says that its strategy runs the application's code again.
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_ExceptionsEncountered")]
@@ -103,11 +103,14 @@ internal sealed class StrategyRuns
     private void GoOnAfterCommit()
     {
         // What follows a commit in doubt cannot be told from the work of that commit.
-        if (_current.Messages.Exists(message => message.Commit?.State == CommitState.InDoubt)) _current.Writes.IsComplete = false;
+        if (_current.Messages.Exists(message => message.Commit?.State == CommitState.InDoubt)) _current.Writes.AddUnknown();
         else if (_current.Number == 0) _current = new Run(0);
     }
 
-    /// <summary>A worker that has gone on to its next job can send an equal command. Only the rows tell it from a repeat.</summary>
+    /// <summary>
+    /// Throws if a run that repeats a command writes other rows than the run in doubt. A worker that has gone on to its next item can
+    /// send an equal command, and only the rows tell that from a repeat.
+    /// </summary>
     private void RequireSameWork()
     {
         if (_current.RepeatedCumulative is { } message && !_earlier.Writes.Covers(_current.Writes)) throw InDoubt(message);

@@ -12,6 +12,6 @@ internal sealed class OutboxOptions<TContext> : IDbContextOptionsConfiguration<T
 {
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
     {
-        if (ContextOutbox.Find(serviceProvider, typeof(TContext)) is { } outbox) optionsBuilder.AddInterceptors(outbox.Interceptors);
+        if (DbContextOutbox.Find(serviceProvider, typeof(TContext)) is { } outbox) optionsBuilder.AddInterceptors(outbox.Interceptors);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class DatabaseGuard(OutboxWriter writer, RelayDatabase database)
         if (FindUnchecked(eventData) is not { } context) return result;
 
         database.RequireSame(context);
-        MarkChecked(context, command);
+        BeginWriting(context, command);
         return result;
     }
 
@@ -28,24 +28,16 @@ internal sealed class DatabaseGuard(OutboxWriter writer, RelayDatabase database)
         if (FindUnchecked(eventData) is not { } context) return result;
 
         await database.RequireSameAsync(context, cancellationToken).ConfigureAwait(false);
-        MarkChecked(context, command);
+        BeginWriting(context, command);
         return result;
     }
 
-    private static void MarkChecked(DbContext context, DbCommand command)
-    {
-        var messages = ContextEvents.Find(context)!;
-        var unsaved = messages.Unsaved;
-        unsaved.IsDatabaseChecked = true;
-        unsaved.ChangesRows = MessageNumbering.ChangesRows(context);
-
-        // A save of one statement needs no transaction.
-        unsaved.MayCommit = command.Transaction is null && !messages.Uncommitted.IsInTransaction;
-    }
+    private static void BeginWriting(DbContext context, DbCommand command)
+        => DbContextEvents.Find(context)!.BeginWriting(hasTransaction: command.Transaction is not null);
 
     private static DbContext? FindUnchecked(CommandEventData command)
     {
         if (command is not { CommandSource: CommandSource.SaveChanges, Context: { } context }) return null;
-        return ContextEvents.Find(context)?.Unsaved is { IsDatabaseChecked: false, HasAny: true } ? context : null;
+        return DbContextEvents.Find(context) is { NeedsCheck: true } ? context : null;
     }
 }

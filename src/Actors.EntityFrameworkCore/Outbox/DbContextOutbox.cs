@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>The outbox of one type of context in one application. It creates and holds the parts.</summary>
-internal sealed class ContextOutbox : IDisposable
+/// <summary>The outbox of one type of <see cref="DbContext"/> in one application. It creates and holds the parts.</summary>
+internal sealed class DbContextOutbox : IDisposable
 {
     private readonly IServiceProvider _services;
     private readonly TargetQueue _queue = new();
@@ -19,7 +19,7 @@ internal sealed class ContextOutbox : IDisposable
     private readonly ILogger _logger;
     private readonly Lazy<OutboxRelay> _relay;
 
-    private ContextOutbox(IServiceProvider services, Type contextType, Func<IServiceProvider, DbContext?> createContext)
+    private DbContextOutbox(IServiceProvider services, Type contextType, Func<IServiceProvider, DbContext?> createContext)
     {
         _services = services;
         _time = services.GetRequiredService<TimeProvider>();
@@ -67,16 +67,16 @@ internal sealed class ContextOutbox : IDisposable
         where TContext : DbContext
     {
         var type = typeof(TContext);
-        services.AddKeyedSingleton<object>(new Key(type), (provider, _) => new ContextOutbox(provider, type, CreateContext));
+        services.AddKeyedSingleton<object>(new Key(type), (provider, _) => new DbContextOutbox(provider, type, CreateContext));
 
         static DbContext? CreateContext(IServiceProvider scope) => scope.GetService<IDbContextFactory<TContext>>()?.CreateDbContext();
     }
 
     /// <summary>Returns the outbox of a type of context or of a base class of it; null if the application has none.</summary>
-    internal static ContextOutbox? Find(IServiceProvider services, Type contextType)
+    internal static DbContextOutbox? Find(IServiceProvider services, Type contextType)
     {
         if (services is not IKeyedServiceProvider keyed) return null;
-        if (keyed.GetKeyedService(typeof(object), new Key(contextType)) is ContextOutbox outbox) return outbox;
+        if (keyed.GetKeyedService(typeof(object), new Key(contextType)) is DbContextOutbox outbox) return outbox;
         return contextType.BaseType is { } baseType ? Find(services, baseType) : null;
     }
 

@@ -53,7 +53,7 @@ internal sealed partial class OutboxWriter(
         message.Since = now.ToUnixTimeMilliseconds();
         message.DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds();
 
-        var unsaved = ContextEvents.Follow(context, handover).Unsaved;
+        var unsaved = DbContextEvents.Follow(context, handover).Unsaved;
 
         // Without the interceptors, a retry cannot be compared with the failed run.
         if (FindGuard(context) is null) StrategyRuns.NoteOtherWrite();
@@ -78,10 +78,10 @@ internal sealed partial class OutboxWriter(
         => OptionsOf(context)?.Interceptors?.OfType<DatabaseGuard>().FirstOrDefault();
 
     /// <summary>No interceptor checks the saves of such a context, so its settings must name the relay's database.</summary>
-    private static ContextOutbox? FindWithoutInterceptors(DbContext context)
+    private static DbContextOutbox? FindWithoutInterceptors(DbContext context)
     {
         var application = OptionsOf(context)?.ApplicationServiceProvider;
-        var own = application is null ? null : ContextOutbox.Find(application, context.GetType());
+        var own = application is null ? null : DbContextOutbox.Find(application, context.GetType());
         if (own is null) return RunningOutboxes.Find(context);
 
         var isDelivered = own.Database.Reach == DatabaseReach.InMemory || own.Database.Is(DatabaseFacts.IdentityOf(context));

@@ -11,29 +11,32 @@ internal sealed class RowWrites
     private readonly HashSet<int> _rows = [];
 
     /// <summary>False if more may have been written.</summary>
-    internal bool IsComplete { get; set; } = true;
+    private bool _isComplete = true;
+
+    /// <summary>Notes a write whose rows are not known.</summary>
+    internal void AddUnknown() => _isComplete = false;
 
     /// <summary>Adds the rows that a context is about to save.</summary>
     internal void Add(DbContext context)
     {
-        if (!IsComplete) return;
+        if (!_isComplete) return;
 
         var written = context.ChangeTracker.Entries()
             .Where(entry => entry.State is EntityState.Added or EntityState.Modified or EntityState.Deleted)
             .Where(entry => entry.Entity is not OutboxMessage)
             .ToList();
-        IsComplete = _rows.Count + written.Count <= RowsMax && written.TrueForAll(IsComparable);
-        if (IsComplete) _rows.UnionWith(written.Select(HashOf));
+        _isComplete = _rows.Count + written.Count <= RowsMax && written.TrueForAll(IsComparable);
+        if (_isComplete) _rows.UnionWith(written.Select(HashOf));
     }
 
     internal void Add(RowWrites other)
     {
         _rows.UnionWith(other._rows);
-        IsComplete &= other.IsComplete;
+        _isComplete &= other._isComplete;
     }
 
     /// <summary>Whether the others are known to write nothing new. A context does not write accepted changes again.</summary>
-    internal bool Covers(RowWrites others) => IsComplete && others.IsComplete && _rows.IsSupersetOf(others._rows);
+    internal bool Covers(RowWrites others) => _isComplete && others._isComplete && _rows.IsSupersetOf(others._rows);
 
     /// <summary>A row whose key the database generates is a new one in each run. A complex collection has no single value.</summary>
     private static bool IsComparable(EntityEntry entry)

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -15,6 +14,15 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
     internal bool IsInTransaction => context.Database.CurrentTransaction is not null || Ambient is not null;
 
     private Transaction? Ambient => context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+
+    /// <summary>Takes the messages of a save that has failed after it has sent its commit.</summary>
+    internal static void FailCommit(List<OutboxMessage> messages, Exception failure)
+    {
+        if (!CommitOutcome.LeavesDoubt(failure)) return;
+
+        var outcome = new CommitOutcome { State = CommitState.InDoubt };
+        foreach (var message in messages) message.Commit = outcome;
+    }
 
     /// <summary>Takes the messages of a successful save.</summary>
     internal void Add(List<OutboxMessage> saved)
@@ -79,27 +87,4 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
         outcome.State = CommitState.Succeeded;
         handover.Complete(messages);
     }
-}
-
-/// <summary>What the application has learned about the commit of some messages.</summary>
-internal sealed class CommitOutcome
-{
-    internal CommitState State { get; set; }
-
-    /// <summary>In SQL, the class 40 is a rollback, as after a deadlock, and 23 a broken constraint. 40003 means "unknown".</summary>
-    internal static bool LeavesDoubt(Exception failure)
-    {
-        if (failure is DbException { SqlState: ['4', '0', ..] or ['2', '3', ..] } answered) return answered.SqlState == "40003";
-        return failure.InnerException is not { } cause || LeavesDoubt(cause);
-    }
-}
-
-internal enum CommitState
-{
-    /// <summary>The transaction goes on, or was rolled back.</summary>
-    Open = 0,
-    Succeeded = 1,
-
-    /// <summary>The commit was sent, and has got no reply.</summary>
-    InDoubt = 2,
 }
