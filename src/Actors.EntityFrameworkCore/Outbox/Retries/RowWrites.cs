@@ -3,12 +3,12 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>Hashes of the rows that saves have written, each with its key and its new values.</summary>
+/// <summary>The rows that saves have written, each with its key and its new values.</summary>
 internal sealed class RowWrites
 {
     private const int RowsMax = 10_000;
 
-    private readonly HashSet<int> _rows = [];
+    private readonly HashSet<WrittenRow> _rows = [];
 
     /// <summary>False if more may have been written.</summary>
     private bool _isComplete = true;
@@ -26,7 +26,7 @@ internal sealed class RowWrites
             .Where(entry => entry.Entity is not OutboxMessage)
             .ToList();
         _isComplete = _rows.Count + written.Count <= RowsMax && written.TrueForAll(IsComparable);
-        if (_isComplete) _rows.UnionWith(written.Select(HashOf));
+        if (_isComplete) _rows.UnionWith(written.Select(entry => new WrittenRow(entry)));
     }
 
     internal void Add(RowWrites other)
@@ -44,21 +44,4 @@ internal sealed class RowWrites
         if (entry.Properties.Any(property => property.IsTemporary)) return false;
         return !entry.Metadata.GetFlattenedComplexProperties().Any(property => property.IsCollection);
     }
-
-    private static int HashOf(EntityEntry entry)
-    {
-        var hash = new HashCode();
-        hash.Add(entry.Metadata.Name);
-        hash.Add(entry.State);
-        foreach (var property in entry.Metadata.GetFlattenedProperties().Select(entry.Property).Where(IsWritten))
-        {
-            hash.Add(property.Metadata.Name);
-            hash.Add(property.Metadata.GetValueComparer().GetHashCode(property.CurrentValue));
-        }
-
-        return hash.ToHashCode();
-    }
-
-    private static bool IsWritten(PropertyEntry property)
-        => property.EntityEntry.State == EntityState.Added || property.IsModified || property.Metadata.IsPrimaryKey();
 }
