@@ -1,13 +1,12 @@
 using Actors.EntityFrameworkCore;
 using Actors.Hosting;
+using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Microsoft.EntityFrameworkCore;
 
 /// <summary>Adds the tables of Actors to a model, so that the application's own migrations create them.</summary>
 public static class ActorsModelBuilderExtensions
 {
-    internal const string ReceiptEntity = "Actors.Receipt";
-
     /// <summary>
     /// Adds the table <c>actors_outbox</c>, which has the messages that are not delivered yet, and <c>actors_receipts</c>, which
     /// <c>ExecuteOnceAsync</c> needs. SQL Server, MySQL and Oracle Database get only the first.
@@ -25,9 +24,36 @@ public static class ActorsModelBuilderExtensions
         return Providers.Of(Providers.NameOf(modelBuilder)).LacksReceipts() ? modelBuilder : modelBuilder.AddActorsReceipts();
     }
 
+    /// <summary>Adds the tables of <see cref="AddActors(ModelBuilder)"/> in a schema, as for several contexts in one database.</summary>
+    /// <param name="modelBuilder">The model.</param>
+    /// <param name="schema">The schema, or null for the default schema of the model.</param>
+    /// <example>
+    /// <code>
+    /// protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActors(schema: "identity");
+    /// </code>
+    /// </example>
+    public static ModelBuilder AddActors(this ModelBuilder modelBuilder, string? schema)
+    {
+        if (schema is not null) ArgumentException.ThrowIfNullOrWhiteSpace(schema);
+        foreach (var table in modelBuilder.AddActors().Model.GetEntityTypes().Where(IsActorsTable)) table.SetSchema(schema);
+        return modelBuilder;
+    }
+
+    /// <summary>Returns whether a type is one of the tables of Actors, so that an audit or a loop over the model can skip it.</summary>
+    /// <example>
+    /// <code>
+    /// var audited = context.ChangeTracker.Entries().Where(entry => !entry.Metadata.IsActorsTable());
+    /// </code>
+    /// </example>
+    public static bool IsActorsTable(this IReadOnlyEntityType type)
+    {
+        ArgumentNullException.ThrowIfNull(type);
+        return type.ClrType == typeof(OutboxMessage) || type.ClrType == typeof(ActorsReceipt);
+    }
+
     /// <summary>
     /// Adds only the table <c>actors_outbox</c>, without the column for an <see cref="Actors.ActorsContext"/>. Prefer
-    /// <see cref="AddActors"/>.
+    /// <see cref="AddActors(ModelBuilder)"/>.
     /// </summary>
     /// <example>
     /// <code>
@@ -83,7 +109,7 @@ public static class ActorsModelBuilderExtensions
                 + "Remove AddActorsReceipts() from OnModelCreating. The outbox works without it.");
         }
 
-        var table = modelBuilder.SharedTypeEntity<Dictionary<string, object>>(ReceiptEntity).ToTable(Actors.Participant.ReceiptTable.Name);
+        var table = modelBuilder.Entity<ActorsReceipt>().ToTable(Actors.Participant.ReceiptTable.Name);
         table.IndexerProperty<string>("id").HasColumnName("id").HasColumnType("text");
         table.IndexerProperty<int?>("status").HasColumnName("status");
         table.IndexerProperty<string>("response").HasColumnName("response").HasColumnType("text").IsRequired(false);

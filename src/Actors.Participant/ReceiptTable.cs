@@ -28,6 +28,13 @@ internal sealed class ReceiptTable(
     /// <summary>Sagas can undo a step whose outcome they do not know for 89 days.</summary>
     private static readonly TimeSpan Retention = TimeSpan.FromDays(100);
 
+    /// <summary>Columns of the application's own, which each new row needs.</summary>
+    internal IReadOnlyList<FixedColumn> FixedColumns { get; init; } = [];
+
+    private string FixedNames => string.Concat(FixedColumns.Select(column => $", {column.Name}"));
+
+    private string FixedValues => string.Concat(FixedColumns.Select(column => $", {column.Value}"));
+
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 
     private static long Oldest => Now - (long)Retention.TotalSeconds;
@@ -55,13 +62,13 @@ internal sealed class ReceiptTable(
     /// </summary>
     internal async Task<bool> LockOrAddAsync(string id)
     {
-        const string Insert = "INSERT INTO actors_receipts (id, created_at) VALUES (@id, @at) ON CONFLICT DO NOTHING";
+        var insert = $"INSERT INTO actors_receipts (id, created_at{FixedNames}) VALUES (@id, @at{FixedValues}) ON CONFLICT DO NOTHING";
 
         // SQLite has no SELECT FOR UPDATE.
         const string Lock = "UPDATE actors_receipts SET created_at = created_at WHERE id = @id";
 
         // An expired receipt can be deleted between the two statements.
-        while (await ExecuteAsync(Insert, ("id", id), ("at", Now)).ConfigureAwait(false) == 0)
+        while (await ExecuteAsync(insert, ("id", id), ("at", Now)).ConfigureAwait(false) == 0)
         {
             if (await ExecuteAsync(Lock, ("id", id)).ConfigureAwait(false) > 0) return false;
         }
@@ -112,8 +119,8 @@ internal sealed class ReceiptTable(
         => new(text.Length == 0 ? [] : new() { [HeaderNames.ContentType] = [RecordedResponse.Json] }, Bytes: null);
 
     private Task<int> WriteAsync(string id, int status, string text) => ExecuteAsync(
-        """
-        INSERT INTO actors_receipts (id, status, response, created_at) VALUES (@id, @status, @response, @at)
+        $"""
+        INSERT INTO actors_receipts (id, status, response, created_at{FixedNames}) VALUES (@id, @status, @response, @at{FixedValues})
         ON CONFLICT (id) DO UPDATE SET status = @status, response = @response, created_at = @at
         """,
         ("id", id),
@@ -154,3 +161,8 @@ internal sealed class ReceiptTable(
 
     private sealed record Details(Dictionary<string, string?[]> Headers, byte[]? Bytes);
 }
+
+/// <summary>A column that has the same value in each row.</summary>
+/// <param name="Name">The quoted name.</param>
+/// <param name="Value">An SQL literal.</param>
+internal sealed record FixedColumn(string Name, string Value);

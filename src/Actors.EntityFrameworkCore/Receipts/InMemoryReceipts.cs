@@ -21,7 +21,7 @@ internal sealed class InMemoryReceipts(DbContext context, string id, Cancellatio
 
     public bool IsNew => _first is null;
 
-    private DbSet<Dictionary<string, object>> Rows => context.Set<Dictionary<string, object>>(ActorsModelBuilderExtensions.ReceiptEntity);
+    private IQueryable<ActorsReceipt> Rows => context.Set<ActorsReceipt>().IgnoreQueryFilters();
 
     public async Task<StepOutcome> LockStepAsync(string stepId)
     {
@@ -53,10 +53,9 @@ internal sealed class InMemoryReceipts(DbContext context, string id, Cancellatio
         _changes[id] = response;
         foreach (var (key, changed) in _changes)
         {
-            var row = await Rows.FindAsync([key], cancellationToken).ConfigureAwait(false);
-            row ??= Rows.Add(new() { ["id"] = key, ["created_at"] = DateTimeOffset.UtcNow.ToUnixTimeSeconds() }).Entity;
-            Rows.Entry(row).Property("status").CurrentValue = changed.StatusCode;
-            Rows.Entry(row).Property("response").CurrentValue = TextOf(changed);
+            var row = await FindAsync(Rows.AsTracking(), key).ConfigureAwait(false) ?? Add(key);
+            context.Entry(row).Property("status").CurrentValue = changed.StatusCode;
+            context.Entry(row).Property("response").CurrentValue = TextOf(changed);
         }
 
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
@@ -64,7 +63,7 @@ internal sealed class InMemoryReceipts(DbContext context, string id, Cancellatio
 
     internal async Task<T> RunAsync<T>(Func<ILockedReceipts, Task<T>> use)
     {
-        if (context.Model.FindEntityType(ActorsModelBuilderExtensions.ReceiptEntity) is null)
+        if (context.Model.FindEntityType(typeof(ActorsReceipt)) is null)
         {
             throw new ActorsSetupException(
                 $"The model of {context.GetType().Name} has no receipts. Call modelBuilder.AddActors() in OnModelCreating.");
@@ -84,6 +83,16 @@ internal sealed class InMemoryReceipts(DbContext context, string id, Cancellatio
 
     private static string TextOf(RecordedResponse response) => Encoding.UTF8.GetString(response.Body);
 
+    private Task<ActorsReceipt?> FindAsync(IQueryable<ActorsReceipt> rows, string key)
+        => rows.SingleOrDefaultAsync(row => EF.Property<string>(row, "id") == key, cancellationToken);
+
+    private ActorsReceipt Add(string key)
+    {
+        var entry = context.Add(new ActorsReceipt { ["id"] = key, ["created_at"] = DateTimeOffset.UtcNow.ToUnixTimeSeconds() });
+        foreach (var added in ReceiptModel.AddedProperties(context)) entry.Property(added).CurrentValue = ReceiptModel.EmptyValueOf(added);
+        return entry.Entity;
+    }
+
     /// <summary>Returns the receipt's response, or null if there is no receipt.</summary>
     private async Task<RecordedResponse?> LockAsync(string key)
     {
@@ -93,9 +102,7 @@ internal sealed class InMemoryReceipts(DbContext context, string id, Cancellatio
         }
 
         _locked.Add(key);
-        var row = await Rows.AsNoTracking()
-            .SingleOrDefaultAsync(row => EF.Property<string>(row, "id") == key, cancellationToken)
-            .ConfigureAwait(false);
+        var row = await FindAsync(Rows.AsNoTracking(), key).ConfigureAwait(false);
         return row is null ? null : RecordedResponse.OfJson((int)row["status"], (string)row["response"]);
     }
 }

@@ -12,6 +12,8 @@ namespace Actors.EntityFrameworkCore;
 internal sealed partial class ReceiptTransaction(
     IDbContextTransaction transaction, ReceiptTable receipts, string id, bool isNew, CancellationToken cancellationToken) : ILockedReceipts
 {
+    internal const string LogCategory = "Actors.EntityFrameworkCore.Receipts";
+
     private const string BeforeWork = "actors_before_work";
 
     public bool IsNew => isNew;
@@ -37,7 +39,7 @@ internal sealed partial class ReceiptTransaction(
     }
 
     /// <summary>Identifies the table of a context's receipts.</summary>
-    internal static string AddressOf(DbContext context) => $"{DatabaseAddress.Of(context)} {TableOf(context)}";
+    internal static string AddressOf(DbContext context) => $"{DatabaseAddress.Of(context)} {ReceiptModel.TableOf(context)}";
 
     internal static Task<T> RunAsync<T>(
         DbContext context, string id, Func<ILockedReceipts, Task<T>> use, CancellationToken cancellationToken)
@@ -46,14 +48,17 @@ internal sealed partial class ReceiptTransaction(
     private static async Task<T> InTransactionAsync<T>(
         DbContext context, string id, Func<ILockedReceipts, Task<T>> use, CancellationToken cancellationToken)
     {
-        var table = TableOf(context);
+        var table = ReceiptModel.TableOf(context);
         var connection = context.Database.GetDbConnection();
         await ExplainAsync(() => OpenAsync(context, cancellationToken)).ConfigureAwait(false);
         try
         {
             await SweepAsync(context, new ReceiptTable(connection, transaction: null, cancellationToken, table), id).ConfigureAwait(false);
             await using var transaction = await ExplainAsync(() => BeginAsync(context, cancellationToken)).ConfigureAwait(false);
-            var receipts = new ReceiptTable(connection, transaction.GetDbTransaction(), cancellationToken, table);
+            var receipts = new ReceiptTable(connection, transaction.GetDbTransaction(), cancellationToken, table)
+            {
+                FixedColumns = ReceiptModel.FixedColumnsOf(context),
+            };
 
             // If the same request is in progress elsewhere, this waits until that transaction has ended.
             var isNew = await ExplainAsync(() => receipts.LockOrAddAsync(id)).ConfigureAwait(false);
@@ -63,12 +68,6 @@ internal sealed partial class ReceiptTransaction(
         {
             await context.Database.CloseConnectionAsync().ConfigureAwait(false);
         }
-    }
-
-    private static string TableOf(DbContext context)
-    {
-        var type = context.Model.FindEntityType(ActorsModelBuilderExtensions.ReceiptEntity);
-        return type is null ? ReceiptTable.Name : DatabaseAddress.TableOf(context, type);
     }
 
     private static async Task<bool> OpenAsync(DbContext context, CancellationToken cancellationToken)
@@ -113,7 +112,7 @@ internal sealed partial class ReceiptTransaction(
         }
         catch (DbException exception)
         {
-            LogSweepFailed(context.GetService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Receipts"), exception);
+            LogSweepFailed(context.GetService<ILoggerFactory>().CreateLogger(LogCategory), exception);
         }
     }
 
