@@ -15,6 +15,7 @@ internal sealed class DbContextOutbox : IDisposable
     private readonly IServiceProvider _services;
     private readonly TargetQueue _queue = new();
     private readonly RelayDatabase _place;
+    private readonly MessageCipher _cipher;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lazy<OutboxRelay> _relay;
@@ -24,6 +25,7 @@ internal sealed class DbContextOutbox : IDisposable
         _services = services;
         _time = services.GetRequiredService<TimeProvider>();
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
+        _cipher = new MessageCipher(services, _logger);
         _relay = new Lazy<OutboxRelay>(CreateRelay);
         ContextType = contextType;
         Database = new OutboxDatabase(services.GetRequiredService<IServiceScopeFactory>(), contextType, createContext);
@@ -33,7 +35,7 @@ internal sealed class DbContextOutbox : IDisposable
         var handover = new Handover(Database, memory, _queue);
         Table = new OutboxTable(Database, memory);
         Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), contextType.Name, _time);
-        Writer = new OutboxWriter(Database, handover, _time, services.GetService<ILocalTargets>, _logger);
+        Writer = new OutboxWriter(Database, handover, _cipher, _time, services.GetService<ILocalTargets>, _logger);
         Interceptors = [new DatabaseGuard(Writer, _place), new MessageNumbering(), new RetryWatcher()];
     }
 
@@ -91,7 +93,8 @@ internal sealed class DbContextOutbox : IDisposable
         var client = _services.GetService<ActorsClient>() ?? throw new ActorsSetupException(
             $"The outbox of {ContextType.Name} needs ActorsClient. Call builder.AddActorsServer() or builder.AddActorsClient().");
         var sender = new MessageSender(_services.GetRequiredService<GrainCalls>(), client.Sagas, _time);
-        var courier = new OutboxCourier(Table, sender, _services.GetService<IStorePause>(), Instruments, _time, _logger);
+        var courier = new OutboxCourier(Table, sender, _cipher, _services.GetService<IStorePause>(), Instruments, _time, _logger);
+        _cipher.RequireValidKeys();
         RunningOutboxes.Add(this);
         return new OutboxRelay(Table, Database, _place, _queue, courier, Instruments, _time, _logger);
     }

@@ -41,14 +41,14 @@ public class OutboxMessage
     /// <summary>Not mapped. A query must use <see cref="TypeNumber"/>.</summary>
     internal MessageType Type
     {
-        get => (MessageType)(TypeNumber % ContextFormat);
+        get => Decrypted?.Type ?? (MessageType)(TypeNumber % ContextFormat);
         set => TypeNumber = (int)value;
     }
 
     /// <summary>A compiled model names each mapped type in the application's source, where an internal enum is inaccessible.</summary>
     internal int TypeNumber { get; set; }
 
-    /// <summary>The command, the input, the payload, the reason of a cancellation, or a <see cref="JobBody"/>, as JSON text.</summary>
+    /// <summary>The body of the <see cref="Content"/>, or all of that in encrypted form.</summary>
     internal string Body { get; set; } = "";
 
     /// <summary>The tags of a job or a start, as a JSON array.</summary>
@@ -74,6 +74,11 @@ public class OutboxMessage
     /// <summary>The commit of its save, while the sender holds the message. It is not stored.</summary>
     internal CommitOutcome? Commit { get; set; }
 
+    /// <summary>The content of an encrypted message, while its sender or its courier holds it. It is not stored.</summary>
+    internal MessageContent? Decrypted { get; set; }
+
+    internal MessageContent Content => Decrypted ?? new MessageContent(Type, Body);
+
     /// <summary>The input of a job, while the sender holds the message. It is not stored.</summary>
     internal string? JobInput { get; set; }
 
@@ -94,7 +99,7 @@ public class OutboxMessage
     internal string Address => HasGeneratedId ? Kind : Target;
 
     /// <summary>What the sender has asked for. A job's due time is left out, because a delay gives another one in each run.</summary>
-    internal MessageData Data => new(Address, Type, Name, JobInput ?? Body, IsJob ? Tags : null, Context);
+    internal MessageData Data => new(Address, Type, Name, JobInput ?? Content.Body, IsJob ? Tags : null, Context);
 
     /// <summary>Names a cumulative message in a sentence.</summary>
     internal string Subject => IsJob ? $"the job '{Definition}'" : $"the command '{Name}' to {Target}";
@@ -116,8 +121,23 @@ public class OutboxMessage
     internal bool HasSameData(OutboxMessage other) => Data == other.Data;
 
     /// <summary>Makes this a copy of an earlier message with the same data, also in the id and the due time of a job.</summary>
-    internal void Repeat(OutboxMessage earlier) => (Id, Target, Body) = (earlier.Id, earlier.Target, earlier.Body);
+    internal void Repeat(OutboxMessage earlier) => (Id, Target, Body) = (earlier.Id, earlier.Target, earlier.Content.Body);
+
+    /// <summary>Replaces what is stored of the content. The message keeps the content itself in memory.</summary>
+    internal void StoreEncrypted(string content)
+    {
+        var storedType = IsStart && !IsJob ? MessageType.EncryptedSagaStart : MessageType.Encrypted;
+        var format = TypeNumber - (int)Type;
+        Decrypted = Content;
+        TypeNumber = format + (int)storedType;
+        Body = content;
+    }
 }
+
+/// <summary>What a message asks for. An encrypted message stores it as JSON.</summary>
+/// <param name="Type">The kind of request.</param>
+/// <param name="Body">The command, the input, the payload, the reason of a cancellation, or a <see cref="JobBody"/>, as JSON text.</param>
+internal sealed record MessageContent(MessageType Type, string Body);
 
 /// <summary>What two messages have in common if one may repeat the other.</summary>
 internal sealed record MessageData(string Address, MessageType Type, string Name, string Body, string? Tags, ActorsContext Context);
@@ -136,4 +156,10 @@ internal enum MessageType
     Job = 8,
     DroppableJob = 9,
     CancelJob = 10,
+
+    /// <summary>The body has the type. A process that cannot decrypt it delivers nothing.</summary>
+    Encrypted = 11,
+
+    /// <summary>The same for the start of a saga, which goes before the saga's other messages.</summary>
+    EncryptedSagaStart = 12,
 }

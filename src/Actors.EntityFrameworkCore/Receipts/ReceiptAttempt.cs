@@ -35,6 +35,7 @@ internal static class ReceiptAttempt
         {
             // A later save would write the changes without their receipt.
             context.ChangeTracker.Clear();
+            DbContextEvents.Find(context)?.Untried.Settle();
             lock (databases) databases.Remove(address);
             throw;
         }

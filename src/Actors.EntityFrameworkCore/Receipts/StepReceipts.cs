@@ -109,7 +109,9 @@ internal sealed class StepReceipts(
     private async Task<TResult> SaveAsync<TResult>(Func<Task<TResult>> work)
     {
         var result = await work().ConfigureAwait(false);
+        var early = EarlyResult.Find(context, result);
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        early?.ReportIfUnchanged(context, result!, invocation.IdempotencyKey);
         return result;
     }
 

@@ -28,6 +28,8 @@ internal static class KernelServices
         silo.AddMetadata();
         silo.AddIncomingGrainCallFilter<ReminderPause>();
         silo.Services.AddSingleton<IStorePause, SiloPause>();
+        silo.Services.AddSingleton(
+            provider => new SiloSecretKeys(provider.GetRequiredService<IOptions<RecordStoreOptions>>().Value.SecretKeys));
         ActorsDefaults.AddTo(silo.Services);
         silo.Services.AddRecordStore();
         silo.Services.AddNearPlacement();

@@ -56,11 +56,13 @@ internal sealed class Tariff
 internal sealed record Price(int Cents);
 
 [Entity("journal")]
-internal sealed class Journal : Entity<JournalState>, IHandle<Append>, IHandle<SetClosed>
+internal sealed class Journal : Entity<JournalState>, IHandle<Append>, IHandle<SetClosed>, IHandle<Whisper>
 {
     public HandlerResult Handle(Append command) => State.IsClosed
         ? Refuse("closed", "The journal is closed.\0")
         : Update(State with { Entries = [.. State.Entries, command.Text] }).Emit(new Appended(command.Text));
+
+    public HandlerResult Handle(Whisper command) => Handle(new Append(command.Text));
 
     public HandlerResult Handle(SetClosed command) => Update(State with { IsClosed = command.IsClosed });
 }
@@ -73,6 +75,8 @@ internal sealed record JournalState
 }
 
 internal sealed record Append(string Text) : ICommand<Journal>;
+
+internal sealed record Whisper([Secret] string Text) : ICommand<Journal>;
 
 internal sealed record SetClosed(bool IsClosed) : ICommand<Journal>;
 

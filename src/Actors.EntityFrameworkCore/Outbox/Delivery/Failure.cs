@@ -36,6 +36,11 @@ internal sealed record Failure(string Code, string Detail)
         "The message has a context that this process cannot read, so it was not delivered. Call modelBuilder.AddActors() in every "
         + "instance of the application. If they all do, the row's column 'metadata' is damaged.");
 
+    internal static Failure KeyMissing { get; } = new(
+        "secret-key-missing",
+        "The message is encrypted with a key that this process does not have, so it was not delivered. Add the key to "
+        + "Actors:Storage:SecretKeys in every instance of the application. If they all have it, the row's column 'body' is damaged.");
+
     /// <summary>Whether no later attempt can succeed. The message then waits for an operator, and later ones pass it.</summary>
     internal bool IsFinal { get; init; }
 

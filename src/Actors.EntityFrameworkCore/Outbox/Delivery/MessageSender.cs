@@ -47,7 +47,8 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
 
     private async Task<Failure?> ExecuteAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
-        var call = DurableCommand.ForOutbox(message.Name, message.Body, message.Id, DateTimeOffset.FromUnixTimeMilliseconds(message.Since));
+        var since = DateTimeOffset.FromUnixTimeMilliseconds(message.Since);
+        var call = DurableCommand.ForOutbox(message.Name, message.Content.Body, message.Id, since);
         var entity = calls.Grain<ICommandGrain>(message.Kind, message.Key);
         var sending = calls.InvokeAsync(attempt => entity.ExecuteAsync(call, attempt), repeatable: true, cancellationToken);
         return CommandOutcome.Of(await sending.ConfigureAwait(false)) switch

@@ -6,7 +6,13 @@ namespace Actors.EntityFrameworkCore;
 
 /// <summary>Delivers the next message of a target, and records the outcome. Several processes may do that at once.</summary>
 internal sealed partial class OutboxCourier(
-    OutboxTable table, MessageSender sender, IStorePause? pause, OutboxInstruments instruments, TimeProvider time, ILogger logger)
+    OutboxTable table,
+    MessageSender sender,
+    MessageCipher cipher,
+    IStorePause? pause,
+    OutboxInstruments instruments,
+    TimeProvider time,
+    ILogger logger)
 {
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5));
 
@@ -70,6 +76,7 @@ internal sealed partial class OutboxCourier(
     private async Task<Failure?> SendAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         if (MessageMetadata.Read(message) is not { } metadata) return Failure.ContextUnreadable;
+        if (!cipher.TryDecrypt(message)) return Failure.KeyMissing;
 
         // Also an empty one, which replaces that of whoever has asked for the delivery.
         (metadata.Context ?? ActorsContext.Empty).Enter();

@@ -21,7 +21,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
         var nonce = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(message.Id.ToByteArray()));
         var start = message.IsJob
             ? Messages.ReadJob(message).ToStart(nonce)
-            : new StartSaga { Input = message.Body, Tags = Messages.ReadTags(message), Nonce = nonce };
+            : new StartSaga { Input = message.Content.Body, Tags = Messages.ReadTags(message), Nonce = nonce };
         try
         {
             var done = await SagaOf(message).SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken)
@@ -38,7 +38,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
 
     internal async Task<Failure?> SignalAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
-        var signal = new SignalSaga(message.Name, message.Body) { Send = RequestIdOf(message) };
+        var signal = new SignalSaga(message.Name, message.Content.Body) { Send = RequestIdOf(message) };
         try
         {
             await SagaOf(message).InvokeAsync((grain, attempt) => grain.SignalAsync(signal, attempt), cancellationToken)
@@ -54,7 +54,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
     internal async Task<Failure?> CancelAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         var saga = SagaOf(message);
-        var reason = JsonSerializer.Deserialize<string>(message.Body);
+        var reason = JsonSerializer.Deserialize<string>(message.Content.Body);
         var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = RequestIdOf(message), Reason = reason };
         try
         {

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
@@ -17,6 +18,8 @@ internal sealed class DbContextEvents : IObserver<KeyValuePair<string, object?>>
 
     private static readonly Dictionary<string, Action<DbContextMessages, DbContextEventData>> Handlers = new()
     {
+        [CoreEventId.ContextDisposed.Name!] = (messages, _) => messages.Untried.Report(),
+        [RelationalEventId.ConnectionOpening.Name!] = (messages, _) => messages.Untried.ReportEarlierUse(),
         [CoreEventId.SaveChangesCompleted.Name!] = (messages, _) => messages.CompleteSave(),
         [CoreEventId.SaveChangesFailed.Name!] = (messages, data) => messages.FailSave(((DbContextErrorEventData)data).Exception),
         [CoreEventId.SaveChangesCanceled.Name!] = (messages, _) => messages.EndSave(),
@@ -45,13 +48,13 @@ internal sealed class DbContextEvents : IObserver<KeyValuePair<string, object?>>
     internal static DbContextMessages? Find(DbContext? context)
         => context is not null && Contexts.TryGetValue(context, out var messages) ? messages : null;
 
-    internal static DbContextMessages Follow(DbContext context, Handover handover)
+    internal static DbContextMessages Follow(DbContext context, Handover handover, ILogger logger)
     {
         if (Find(context) is { } followed) return followed;
 
         var listener = (DiagnosticListener)context.GetService<DiagnosticSource>();
         _ = Subscriptions.GetValue(listener, static source => new(() => Subscribe(source))).Value;
-        return Contexts.GetValue(context, owner => new DbContextMessages(owner, handover));
+        return Contexts.GetValue(context, owner => new DbContextMessages(owner, new UntriedMessages(owner, logger), handover));
     }
 
     private static IDisposable Subscribe(DiagnosticListener listener) => listener.Subscribe(new DbContextEvents(), Handlers.ContainsKey);

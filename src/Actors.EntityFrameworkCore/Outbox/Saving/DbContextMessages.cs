@@ -5,7 +5,7 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>
 /// Follows the messages of one <see cref="DbContext"/> from their addition to their commit. It alone knows how far a save has come.
 /// </summary>
-internal sealed class DbContextMessages(DbContext context, Handover handover)
+internal sealed class DbContextMessages(DbContext context, UntriedMessages untried, Handover handover)
 {
     private readonly List<long> _provisional = [];
     private Guid? _transaction;
@@ -26,7 +26,9 @@ internal sealed class DbContextMessages(DbContext context, Handover handover)
         Committing,
     }
 
-    internal UnsavedMessages Unsaved { get; } = new(context);
+    internal UntriedMessages Untried { get; } = untried;
+
+    internal UnsavedMessages Unsaved { get; } = new(context, untried);
 
     internal UncommittedMessages Uncommitted { get; } = new(context, handover);
 

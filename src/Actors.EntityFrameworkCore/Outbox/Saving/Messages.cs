@@ -38,7 +38,7 @@ internal static class Messages
 
     internal static JobRequest ReadJob(OutboxMessage message)
     {
-        var body = JsonSerializer.Deserialize<JobBody>(message.Body, JsonSerializerOptions.Web)!;
+        var body = JsonSerializer.Deserialize<JobBody>(message.Content.Body, JsonSerializerOptions.Web)!;
         return new JobRequest(message.Definition, message.Key, body.Input, body.DueAt, ReadTags(message)) { IsTyped = true };
     }
 

@@ -10,11 +10,12 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Adds messages to the contexts of one type.</summary>
 /// <param name="database">The database that the relay reads.</param>
 /// <param name="handover">Takes the messages after their commit.</param>
+/// <param name="cipher">Encrypts secrets.</param>
 /// <param name="time">The clock.</param>
 /// <param name="silo">Returns the targets of this process; null if it is no silo.</param>
 /// <param name="logger">The outbox's log.</param>
 internal sealed partial class OutboxWriter(
-    OutboxDatabase database, Handover handover, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
+    OutboxDatabase database, Handover handover, MessageCipher cipher, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
 {
     private int _hasWarnedOfOrder;
     private int _hasWarnedOfSharing;
@@ -53,7 +54,7 @@ internal sealed partial class OutboxWriter(
         message.Since = now.ToUnixTimeMilliseconds();
         message.DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds();
 
-        var unsaved = DbContextEvents.Follow(context, handover).Unsaved;
+        var unsaved = DbContextEvents.Follow(context, handover, logger).Unsaved;
 
         // Without the interceptors, a retry cannot be compared with the failed run.
         if (FindGuard(context) is null) StrategyRuns.NoteOtherWrite();
@@ -62,6 +63,7 @@ internal sealed partial class OutboxWriter(
         if (admission == Admission.EqualsCommitted) LogRepeatAfterCommit(logger, message.Target);
         if (admission == Admission.Repeat) LogRepeat(logger, message.Id, message.Target);
 
+        cipher.Encrypt(message);
         var entry = context.Add(message);
         if (entry.Property(added => added.Sequence).IsTemporary || database.Reach == DatabaseReach.InMemory) return;
 

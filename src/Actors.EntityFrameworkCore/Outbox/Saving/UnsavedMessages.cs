@@ -7,7 +7,7 @@ namespace Actors.EntityFrameworkCore;
 /// The messages that one context has made since its last successful save. It orders each when it is added, because an interceptor of the
 /// application can add one after all others have seen the save.
 /// </summary>
-internal sealed class UnsavedMessages(DbContext context)
+internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried)
 {
     private readonly List<OutboxMessage> _all = [];
     private readonly Dictionary<string, OutboxMessage> _lastOfTargets = [];
@@ -33,6 +33,7 @@ internal sealed class UnsavedMessages(DbContext context)
 
         _all.Add(message);
         UnsavedWork.Add(NameOf(message), () => _endedSaves > run.Save);
+        untried.Add(NameOf(message));
         _lastOfNames[(message.Address, message.Name)] = (message, run);
         Order(message);
 
@@ -52,6 +53,7 @@ internal sealed class UnsavedMessages(DbContext context)
     /// <summary>The relay deletes saved messages, so a context that lives on must not keep them.</summary>
     internal void EndSave()
     {
+        untried.Settle();
         _endedSaves++;
         _countAtSave = null;
         if (HasAny) return;
@@ -115,6 +117,8 @@ internal sealed class UnsavedMessages(DbContext context)
 
     private void BeginSave(object? sender, SavingChangesEventArgs arguments)
     {
+        untried.Settle();
+
         // The application can have accepted the changes of an earlier save by itself.
         ForgetSaved();
         _countAtSave = _all.Count;

@@ -14,6 +14,8 @@ internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity, bool 
     /// <summary>Takes two contexts of different scopes.</summary>
     internal static DatabaseFacts Of(DbContext one, DbContext other)
     {
+        OutboxTable.RequireInModel(one);
+        OutboxColumns.RequireFit(one);
         var isShared = one.Database.IsRelational() && one.Database.GetDbConnection() == other.Database.GetDbConnection();
         return new DatabaseFacts(ReachOf(one, isShared), IdentityOf(one), isShared);
     }

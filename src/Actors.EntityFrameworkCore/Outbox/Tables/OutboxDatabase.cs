@@ -67,12 +67,20 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type type, Fun
         }
     }
 
-    private DatabaseFacts Inspect() => Use(one => Use(other =>
+    private DatabaseFacts Inspect()
     {
-        OutboxTable.RequireInModel(one);
-        OutboxColumns.RequireFit(one);
-        return DatabaseFacts.Of(one, other);
-    }));
+        try
+        {
+            return Use(one => Use(other => DatabaseFacts.Of(one, other)));
+        }
+        catch (Exception exception) when (exception is not ActorsSetupException)
+        {
+            throw new ActorsSetupException(
+                $"The outbox has to create a {type.Name} outside of any request, but that has failed: {exception.Message} If the context "
+                + $"needs a tenant, call AddActorsOutbox<{type.Name}>(outbox => outbox.UseTenants<YourTenants>()).",
+                exception);
+        }
+    }
 
     private T Use<T>(Func<DbContext, T> use)
     {

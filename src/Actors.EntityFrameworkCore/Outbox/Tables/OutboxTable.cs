@@ -9,7 +9,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 {
     private const long Never = OutboxMessage.Never;
 
-    private static readonly List<int> Starts = [(int)MessageType.Start, (int)MessageType.DroppableStart];
+    private static readonly List<int> Starts = [(int)MessageType.Start, (int)MessageType.DroppableStart, (int)MessageType.EncryptedSagaStart];
 
     private readonly DatabaseRows _stored = new(database);
 

@@ -1,0 +1,49 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>
+/// Counts the messages of one <see cref="DbContext"/> that no save has tried, and logs them if its use ends. A pool raises no event when
+/// it takes a context back, so that end is noticed at the context's next use.
+/// </summary>
+internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
+{
+    private string? _first;
+    private int _count;
+    private DbContextId _use;
+
+    internal void Add(string subject)
+    {
+        ReportEarlierUse();
+        _use = context.ContextId;
+        _first ??= subject;
+        _count++;
+    }
+
+    /// <summary>Call it when the application learns what has become of the messages: at a save, or when their work has thrown.</summary>
+    internal void Settle()
+    {
+        ReportEarlierUse();
+        Clear();
+    }
+
+    internal void ReportEarlierUse()
+    {
+        if (_use != context.ContextId) Report();
+    }
+
+    internal void Report()
+    {
+        if (_first is not null) LogNeverSaved(logger, context.GetType().Name, _count, _first);
+        Clear();
+    }
+
+    private void Clear() => (_first, _count) = (null, 0);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "A {Context} was disposed with outbox messages that it has never saved, so they are not delivered. There are {Count}, "
+            + "and the first is for {Subject}. Call Enqueue and the like before SaveChanges. If the work has failed, this is expected.")]
+    private static partial void LogNeverSaved(ILogger logger, string context, int count, string subject);
+}
