@@ -14,6 +14,11 @@ internal static class DatabaseAddress
 
     private static readonly string[] Keywords = [.. ServerKeywords, "Database", "DB", "Initial Catalog", "Search Path", "SearchPath"];
 
+    private static readonly string[] LoginKeywords = ["Username", "User Name", "User ID", "UserId", "UID", "User", "Options"];
+
+    /// <summary>The settings by which a server can choose the schema of a session.</summary>
+    internal static string LoginOf(DbContext context) => Extract(context.Database.GetConnectionString(), LoginKeywords);
+
     /// <summary>The server and the database, without credentials.</summary>
     internal static string Of(DbContext context) => Extract(context.Database.GetConnectionString(), Keywords);
 

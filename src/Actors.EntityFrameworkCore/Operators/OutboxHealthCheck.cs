@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Healthy if no message has failed, and none has waited for long.</summary>
-internal sealed class OutboxHealthCheck(OutboxTable table, IStorePause? pause, TimeProvider time) : IHealthCheck
+internal sealed class OutboxHealthCheck(IOutboxShards shards, IStorePause? pause, TimeProvider time) : IHealthCheck
 {
     internal const string Unusable = "The table actors_outbox cannot be used, so no messages are delivered. "
         + "If it does not exist, add a migration and apply it. Otherwise check the database.";
@@ -14,18 +14,25 @@ internal sealed class OutboxHealthCheck(OutboxTable table, IStorePause? pause, T
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var unwell = context.Registration.FailureStatus;
-        OutboxCensus census;
+        OutboxStatus status;
         try
         {
-            census = await table.CountAsync(cancellationToken).ConfigureAwait(false);
+            status = await shards.CheckAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             return new HealthCheckResult(unwell, Unusable, exception);
         }
 
+        var census = status.Census ?? OutboxCensus.Sum([]);
         var age = census.AgeAt(time.GetUtcNow());
         var data = new Dictionary<string, object> { ["pending"] = census.Pending, ["failed"] = census.Failed };
+        if (status.Unreachable > 0)
+        {
+            var unreachable = $"The outbox cannot read {status.Unreachable} of the tenants' databases. The log says which, and why.";
+            return new HealthCheckResult(unwell, unreachable, data: data);
+        }
+
         if (census.Failed > 0)
         {
             var failed = $"{census.Failed} of the outbox's messages have failed. "

@@ -12,9 +12,11 @@ internal sealed class OutboxInstruments
 
     private readonly Counter<long> _messages;
     private readonly KeyValuePair<string, object?> _context;
+    private readonly Func<OutboxStatus> _status;
 
-    internal OutboxInstruments(IMeterFactory meters, string context, TimeProvider time)
+    internal OutboxInstruments(IMeterFactory meters, string context, Func<OutboxStatus> status, TimeProvider time)
     {
+        _status = status;
         _context = new("context", context);
         var meter = meters.Create(Name);
         _messages = meter.CreateCounter<long>(
@@ -25,10 +27,12 @@ internal sealed class OutboxInstruments
             "actors.outbox.failed", () => Measure(census => census.Failed), "{message}", "Messages whose last attempt has failed.");
         meter.CreateObservableGauge(
             "actors.outbox.age", () => Measure(census => census.AgeAt(time.GetUtcNow()).TotalSeconds), "s", "Age of the oldest message.");
+        meter.CreateObservableGauge(
+            "actors.outbox.unreachable",
+            () => new Measurement<double>(status().Unreachable, _context),
+            "{database}",
+            "Databases whose outbox cannot be read.");
     }
-
-    /// <summary>The latest count; null if the table could not be read.</summary>
-    internal OutboxCensus? Census { get; set; }
 
     /// <summary>Continues the trace that has saved the message. A message without one starts none.</summary>
     internal static Activity? StartDelivery(OutboxMessage message, string? trace)
@@ -49,5 +53,5 @@ internal sealed class OutboxInstruments
     internal void Count(string outcome) => _messages.Add(1, _context, new("outcome", outcome));
 
     private IEnumerable<Measurement<double>> Measure(Func<OutboxCensus, double> value)
-        => Census is { } census ? [new Measurement<double>(value(census), _context)] : [];
+        => _status().Census is { } census ? [new Measurement<double>(value(census), _context)] : [];
 }

@@ -43,12 +43,12 @@ internal sealed partial class OutboxReporter(
     internal static OutboxReporter Create<TContext>(IServiceProvider provider, DbContextOutbox outbox)
         where TContext : DbContext
     {
-        var census = () => outbox.Instruments.Census;
+        var census = () => outbox.Shards.Status.Census;
         var logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
         var name = OutboxRules.NameOf(provider.GetService<IHostEnvironment>()?.ApplicationName, typeof(TContext).Name);
         var process = new OutboxProcess<TContext>(outbox.CreateOutbox<TContext>(), census, logger);
         var reporter = new OutboxReporter(name, process, census, provider.GetRequiredService<GrainCalls>(), logger);
-        outbox.Table.FailureStored += reporter.NoteFailure;
+        outbox.FailureStored += reporter.NoteFailure;
         return reporter;
     }
 

@@ -24,14 +24,30 @@ public static class ActorsOutboxServiceCollectionExtensions
     /// </example>
     public static IServiceCollection AddActorsOutbox<TContext>(this IServiceCollection services)
         where TContext : DbContext
+        => services.AddActorsOutbox<TContext>(_ => { });
+
+    /// <summary>Adds the outbox of a context, with its tenants and the tags of its health check.</summary>
+    /// <example>
+    /// <code>
+    /// builder.Services.AddActorsOutbox&lt;OrdersDb&gt;(outbox => outbox.UseTenants&lt;Tenants&gt;().TagHealthCheck("alerts"));
+    /// </code>
+    /// </example>
+    public static IServiceCollection AddActorsOutbox<TContext>(this IServiceCollection services, Action<OutboxBuilder> configure)
+        where TContext : DbContext
     {
         ArgumentNullException.ThrowIfNull(services);
-        if (DbContextOutbox.IsAdded(services, typeof(TContext))) return services;
+        ArgumentNullException.ThrowIfNull(configure);
+        configure(DbContextOutbox.FindBuilder(services, typeof(TContext)) ?? Add<TContext>(services));
+        return services;
+    }
 
+    private static OutboxBuilder Add<TContext>(IServiceCollection services)
+        where TContext : DbContext
+    {
         services.TryAddSingleton(TimeProvider.System);
         services.AddMetrics();
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(OutboxOptions<>)));
-        DbContextOutbox.Add<TContext>(services);
+        var builder = DbContextOutbox.Add<TContext>(services);
         services.AddSingleton(provider => OutboxOf(provider).CreateOutbox<TContext>());
 
         // A build that generates OpenAPI starts the application, but must not touch its database.
@@ -42,13 +58,17 @@ public static class ActorsOutboxServiceCollectionExtensions
         }
 
         services.AddSingleton<IPendingWork>(provider => OutboxOf(provider).Relay);
-        services.AddHealthChecks().Add(new HealthCheckRegistration(
-            $"actors-outbox-{typeof(TContext).Name}",
-            provider => OutboxOf(provider).CreateHealthCheck(),
-            HealthStatus.Degraded,
-            tags: null));
-        return services;
+        services.AddHealthChecks();
+        services.Configure<HealthCheckServiceOptions>(AddHealthCheck);
+        return builder;
 
         static DbContextOutbox OutboxOf(IServiceProvider provider) => DbContextOutbox.Find(provider, typeof(TContext))!;
+
+        void AddHealthCheck(HealthCheckServiceOptions health)
+        {
+            if (builder.HealthCheckTags is not { } tags) return;
+            health.Registrations.Add(new HealthCheckRegistration(
+                $"actors-outbox-{typeof(TContext).Name}", provider => OutboxOf(provider).CreateHealthCheck(), HealthStatus.Degraded, tags));
+        }
     }
 }

@@ -13,37 +13,31 @@ namespace Actors.EntityFrameworkCore;
 internal sealed class DbContextOutbox : IDisposable
 {
     private readonly IServiceProvider _services;
-    private readonly TargetQueue _queue = new();
-    private readonly RelayDatabase _place;
     private readonly MessageCipher _cipher;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lazy<OutboxRelay> _relay;
 
-    private DbContextOutbox(IServiceProvider services, Type contextType, Func<IServiceProvider, DbContext?> createContext)
+    private DbContextOutbox(IServiceProvider services, DbContextSource source)
     {
         _services = services;
         _time = services.GetRequiredService<TimeProvider>();
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
         _cipher = new MessageCipher(services, _logger);
         _relay = new Lazy<OutboxRelay>(CreateRelay);
-        ContextType = contextType;
-        Database = new OutboxDatabase(services.GetRequiredService<IServiceScopeFactory>(), contextType, createContext);
-        _place = new RelayDatabase(Database);
-
-        var memory = new MemoryRows();
-        var handover = new Handover(Database, memory, _queue);
-        Table = new OutboxTable(Database, memory);
-        Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), contextType.Name, _time);
-        Writer = new OutboxWriter(Database, handover, _cipher, _time, services.GetService<ILocalTargets>, _logger);
-        Interceptors = [new DatabaseGuard(Writer, _place), new MessageNumbering(), new RetryWatcher()];
+        ContextType = source.Type;
+        Shards = source.HasTenants ? new TenantShards(source, _time, _logger) : new SingleShard(source, _logger);
+        Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), ContextType.Name, () => Shards.Status, _time);
+        Writer = new OutboxWriter(Shards, _cipher, _time, services.GetService<ILocalTargets>, _logger);
+        Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher()];
     }
+
+    /// <summary>Is raised when this process has stored the failure of a message.</summary>
+    internal event Action? FailureStored;
 
     internal Type ContextType { get; }
 
-    internal OutboxDatabase Database { get; }
-
-    internal OutboxTable Table { get; }
+    internal IOutboxShards Shards { get; }
 
     internal OutboxInstruments Instruments { get; }
 
@@ -53,23 +47,29 @@ internal sealed class DbContextOutbox : IDisposable
 
     internal OutboxRelay Relay => _relay.Value;
 
-    public void Dispose()
+    public void Dispose() => RunningOutboxes.Remove(this);
+
+    /// <summary>Returns null if the outbox has not been added.</summary>
+    internal static OutboxBuilder? FindBuilder(IServiceCollection services, Type contextType)
     {
-        RunningOutboxes.Remove(this);
-        Database.Dispose();
+        var registration = services.FirstOrDefault(service => new BuilderKey(contextType).Equals(service.ServiceKey));
+        return (OutboxBuilder?)registration?.KeyedImplementationInstance;
     }
 
-    internal static bool IsAdded(IServiceCollection services, Type contextType)
-        => services.Any(service => new Key(contextType).Equals(service.ServiceKey));
-
     /// <summary>
-    /// Tests replace a context by removing all services whose type names it or EF Core. The type of this registration names neither.
+    /// Tests replace a context by removing all services whose type names it or EF Core. The type of these registrations names neither.
     /// </summary>
-    internal static void Add<TContext>(IServiceCollection services)
+    internal static OutboxBuilder Add<TContext>(IServiceCollection services)
         where TContext : DbContext
     {
         var type = typeof(TContext);
-        services.AddKeyedSingleton<object>(new Key(type), (provider, _) => new DbContextOutbox(provider, type, CreateContext));
+        var builder = new OutboxBuilder(services);
+        services.AddKeyedSingleton<object>(new BuilderKey(type), builder);
+        services.AddKeyedSingleton<object>(new Key(type), (provider, _) => new DbContextOutbox(provider, CreateSource(provider)));
+        return builder;
+
+        DbContextSource CreateSource(IServiceProvider provider)
+            => new(provider.GetRequiredService<IServiceScopeFactory>(), type, CreateContext, builder.Tenants);
 
         static DbContext? CreateContext(IServiceProvider scope) => scope.GetService<IDbContextFactory<TContext>>()?.CreateDbContext();
     }
@@ -82,22 +82,25 @@ internal sealed class DbContextOutbox : IDisposable
         return contextType.BaseType is { } baseType ? Find(services, baseType) : null;
     }
 
-    internal OutboxHealthCheck CreateHealthCheck() => new(Table, _services.GetService<IStorePause>(), _time);
+    internal OutboxHealthCheck CreateHealthCheck() => new(Shards, _services.GetService<IStorePause>(), _time);
 
     internal Outbox<TContext> CreateOutbox<TContext>()
         where TContext : DbContext
-        => new(Table, _queue, Instruments, _time, _logger);
+        => new(Shards, Instruments, _time, _logger);
 
     private OutboxRelay CreateRelay()
     {
         var client = _services.GetService<ActorsClient>() ?? throw new ActorsSetupException(
             $"The outbox of {ContextType.Name} needs ActorsClient. Call builder.AddActorsServer() or builder.AddActorsClient().");
         var sender = new MessageSender(_services.GetRequiredService<GrainCalls>(), client.Sagas, _time);
-        var courier = new OutboxCourier(Table, sender, _cipher, _services.GetService<IStorePause>(), Instruments, _time, _logger);
+        var courier = new OutboxCourier(sender, _cipher, _services.GetService<IStorePause>(), Instruments, _time, _logger);
+        courier.FailureStored += () => FailureStored?.Invoke();
         _cipher.RequireValidKeys();
         RunningOutboxes.Add(this);
-        return new OutboxRelay(Table, Database, _place, _queue, courier, Instruments, _time, _logger);
+        return new OutboxRelay(Shards, courier, _time, _logger);
     }
 
     private sealed record Key(Type ContextType);
+
+    private sealed record BuilderKey(Type ContextType);
 }

@@ -10,16 +10,14 @@ public sealed partial class Outbox<TContext>
 {
     private const int ListedMax = 1000;
 
-    private readonly OutboxTable _table;
-    private readonly TargetQueue _queue;
+    private readonly IOutboxShards _shards;
     private readonly OutboxInstruments _instruments;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
-    internal Outbox(OutboxTable table, TargetQueue queue, OutboxInstruments instruments, TimeProvider time, ILogger logger)
+    internal Outbox(IOutboxShards shards, OutboxInstruments instruments, TimeProvider time, ILogger logger)
     {
-        _table = table;
-        _queue = queue;
+        _shards = shards;
         _instruments = instruments;
         _time = time;
         _logger = logger;
@@ -27,7 +25,7 @@ public sealed partial class Outbox<TContext>
 
     /// <summary>
     /// Returns the messages whose last attempt has failed, oldest first. Each blocks the later ones to its target, unless it was refused
-    /// for good.
+    /// for good. With tenants, they come database by database, and a failure in another instance can take minutes to appear.
     /// </summary>
     /// <param name="limit">How many to return, 1 to 1,000.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -35,7 +33,13 @@ public sealed partial class Outbox<TContext>
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ListedMax);
-        return await _table.ListFailedAsync(limit, cancellationToken).ConfigureAwait(false);
+        List<OutboxMessage> failed = [];
+        foreach (var shard in _shards.WithFailures.TakeWhile(_ => failed.Count < limit))
+        {
+            failed.AddRange(await shard.Table.ListFailedAsync(limit - failed.Count, cancellationToken).ConfigureAwait(false));
+        }
+
+        return failed;
     }
 
     /// <summary>
@@ -44,14 +48,14 @@ public sealed partial class Outbox<TContext>
     /// <returns>False if no failed message has this id, such as one that was delivered meanwhile.</returns>
     public async Task<bool> RetryAsync(Guid id, CancellationToken cancellationToken = default)
     {
-        if (await _table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not { } message) return false;
+        if (await FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not var (shard, message)) return false;
 
         var now = _time.GetUtcNow();
         var isRenewed = message.ErrorCode == Failure.TooOld.Code || message.ErrorCode == Failure.TargetPurgedCode;
         var since = isRenewed ? now.ToUnixTimeMilliseconds() : message.Since;
         var change = new MessageChange { RetriedSince = since, DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds() };
-        await _table.RetryAsync(message, change, cancellationToken).ConfigureAwait(false);
-        await WakeAsync(message.Target, cancellationToken).ConfigureAwait(false);
+        await shard.Table.RetryAsync(message, change, cancellationToken).ConfigureAwait(false);
+        await WakeAsync(shard, message.Target, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
@@ -61,22 +65,35 @@ public sealed partial class Outbox<TContext>
     /// <returns>False if no failed message has this id, such as one that was delivered meanwhile.</returns>
     public async Task<bool> DropAsync(Guid id, CancellationToken cancellationToken = default)
     {
-        if (await _table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not { } message) return false;
+        if (await FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not var (shard, message)) return false;
 
-        await _table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
+        await shard.Table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
         _instruments.Count("dropped");
         LogDropped(_logger, id, message.Target, message.ErrorCode);
-        await WakeAsync(message.Target, cancellationToken).ConfigureAwait(false);
+        await WakeAsync(shard, message.Target, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
-    private async Task WakeAsync(string target, CancellationToken cancellationToken)
+    private async Task<Located?> FindFailedAsync(Guid id, CancellationToken cancellationToken)
+    {
+        foreach (var shard in _shards.WithFailures)
+        {
+            if (await shard.Table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is { } found) return new(shard, found);
+        }
+
+        return null;
+    }
+
+    private async Task WakeAsync(OutboxShard shard, string target, CancellationToken cancellationToken)
     {
         var dueAt = _time.GetUtcNow() + OutboxRelay.SweepPeriod;
-        await _table.SetDueAsync(target, dueAt.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
-        _queue.Add([target]);
+        await shard.Table.SetDueAsync(target, dueAt.ToUnixTimeMilliseconds(), cancellationToken).ConfigureAwait(false);
+        shard.Database.NoteActivity();
+        shard.Queue.Add([target]);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The outbox message {MessageId} to {Target} was dropped after '{Code}'.")]
     private static partial void LogDropped(ILogger logger, Guid messageId, string target, string? code);
+
+    private sealed record Located(OutboxShard Shard, OutboxMessage Message);
 }

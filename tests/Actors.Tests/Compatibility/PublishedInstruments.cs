@@ -14,7 +14,8 @@ internal static class PublishedInstruments
     internal static async Task<List<Instrument>> FindAsync()
     {
         await using var host = await ActorsTestHost.StartAsync();
-        _ = new OutboxInstruments(host.Services.GetRequiredService<IMeterFactory>(), "any", TimeProvider.System);
+        var meters = host.Services.GetRequiredService<IMeterFactory>();
+        _ = new OutboxInstruments(meters, "any", () => new OutboxStatus(Census: null, Unreachable: 0), TimeProvider.System);
 
         // Static instruments exist only after their class was used.
         var fields = Recordings.Libraries.SelectMany(library => library.GetTypes())

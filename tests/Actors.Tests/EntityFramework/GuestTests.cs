@@ -3,8 +3,10 @@ using Actors.Hosting;
 using Actors.Sagas;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -140,6 +142,19 @@ public sealed class GuestTests(SqliteBooks app)
             writes.Add(books);
             return writes;
         }
+    }
+
+    [Fact]
+    public void The_health_check_can_be_tagged_or_left_out_by_a_later_call()
+    {
+        using var instance = app.NewInstance(services => services
+            .AddActorsOutbox<Books>()
+            .AddActorsOutbox<ReleasedBooks>(outbox => outbox.WithoutHealthCheck())
+            .AddActorsOutbox<Books>(outbox => outbox.TagHealthCheck("alerts")));
+
+        var check = Assert.Single(instance.Services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations);
+
+        Assert.Equal(("actors-outbox-Books", "alerts"), (check.Name, check.Tags.Single()));
     }
 
     internal static List<string> WarningsOf(IHost instance) =>

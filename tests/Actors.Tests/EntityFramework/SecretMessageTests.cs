@@ -118,14 +118,7 @@ public sealed class SecretMessageTests(SqliteBooks app)
     private static Task DrainAsync(IHost instance) => instance.Services.GetRequiredService<IPendingWork>().DrainAsync(Cancel);
 
     private async Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
-    {
-        var database = await app.CreateDatabaseAsync();
-        var options = new DbContextOptionsBuilder();
-        database(options);
-        await using var books = new Books(options.Options);
-        await books.Database.EnsureCreatedAsync(Cancel);
-        return database;
-    }
+        => await TenantApp.MigrateAsync(await app.CreateDatabaseAsync());
 
     private IHost NewInstance(Action<DbContextOptionsBuilder> database, params string[] keys)
     {

@@ -109,13 +109,13 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
             if (!isAddedByInterceptor) books.StartSaga("id", new Claim("a"));
         }));
 
-        Assert.Contains("Use a context type of its own", refusal.InnerException!.Message);
+        Assert.Contains("UseTenants", refusal.InnerException!.Message);
     }
 
     [Fact]
     public async Task The_relay_gives_a_pooled_context_back_with_a_closed_connection()
     {
-        await DbContextOutbox.Find(_app.Host.Services, typeof(Books))!.Table.CountAsync(Cancel);
+        await DbContextOutbox.Find(_app.Host.Services, typeof(Books))!.Shards.CheckAsync(Cancel);
         Books[] pooled = [.. Enumerable.Range(0, 8).Select(_ => _app.NewContext())];
 
         foreach (var books in pooled) await books.Lines.AnyAsync(Cancel);

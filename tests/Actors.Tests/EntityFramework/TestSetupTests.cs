@@ -116,13 +116,12 @@ public sealed class TestSetupTests(SqliteBooks app) : IDisposable
     public async Task The_relay_leaves_no_connection_in_the_pool_of_a_file_that_a_test_may_delete()
     {
         using var instance = app.NewInstance(options => options.UseSqlite($"Data Source={_folder.Combine("again.db")}"));
-        var relay = DbContextOutbox.Find(instance.Services, typeof(Books))!.Database;
+        var relay = DbContextOutbox.Find(instance.Services, typeof(Books))!.Shards.All.Single().Database;
         using var scope = instance.Services.CreateScope();
         var database = scope.ServiceProvider.GetRequiredService<Books>().Database;
         await database.EnsureCreatedAsync(Cancel);
 
-        var connectionString = await relay.UseOpenAsync(
-            books => Task.FromResult(books.Database.GetDbConnection().ConnectionString), Cancel);
+        var connectionString = await relay.UseOpenAsync((_, connection) => Task.FromResult(connection.ConnectionString), Cancel);
         await database.EnsureDeletedAsync(Cancel);
 
         // Only a race between two threads brings a connection to the deleted file back into the pool.

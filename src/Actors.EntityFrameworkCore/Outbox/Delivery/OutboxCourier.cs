@@ -6,24 +6,21 @@ namespace Actors.EntityFrameworkCore;
 
 /// <summary>Delivers the next message of a target, and records the outcome. Several processes may do that at once.</summary>
 internal sealed partial class OutboxCourier(
-    OutboxTable table,
-    MessageSender sender,
-    MessageCipher cipher,
-    IStorePause? pause,
-    OutboxInstruments instruments,
-    TimeProvider time,
-    ILogger logger)
+    MessageSender sender, MessageCipher cipher, IStorePause? pause, OutboxInstruments instruments, TimeProvider time, ILogger logger)
 {
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5));
 
     /// <summary>A saga that does not exist has expired, or has not started yet. After this time, a message to it counts as late.</summary>
     private static readonly TimeSpan WaitForStart = TimeSpan.FromHours(1);
 
+    internal event Action? FailureStored;
+
     /// <summary>A paused store may be the trial of a backup. A message that it took would be lost to the real store.</summary>
     internal bool IsHeld => pause is { IsPaused: true };
 
-    internal async Task<Delivery> DeliverNextAsync(string target, CancellationToken cancellationToken)
+    internal async Task<Delivery> DeliverNextAsync(OutboxShard shard, string target, CancellationToken cancellationToken)
     {
+        var table = shard.Table;
         if (IsHeld) return Delivery.NoneDue;
         if (await table.ReadHeadAsync(target, cancellationToken).ConfigureAwait(false) is not { } message) return Delivery.NoneDue;
         if (message.RetryAt is { } retryAt && !DueRange.At(time.GetUtcNow()).Contains(retryAt))
@@ -35,7 +32,7 @@ internal sealed partial class OutboxCourier(
         var failure = await SendAsync(message, cancellationToken).ConfigureAwait(false);
         if (failure is not null && !MayDrop(message, failure))
         {
-            return await FailAsync(message, failure, cancellationToken).ConfigureAwait(false);
+            return await FailAsync(shard, message, failure, cancellationToken).ConfigureAwait(false);
         }
 
         await table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
@@ -57,11 +54,17 @@ internal sealed partial class OutboxCourier(
         return message.Type == MessageType.CancelJob || age >= WaitForStart;
     }
 
-    private async Task<Delivery> FailAsync(OutboxMessage message, Failure failure, CancellationToken cancellationToken)
+    private async Task<Delivery> FailAsync(OutboxShard shard, OutboxMessage message, Failure failure, CancellationToken cancellationToken)
     {
         instruments.Count("failed");
         var next = (time.GetUtcNow() + Retries.After(message.Attempts + 1, Random.Shared.NextDouble())).ToUnixTimeMilliseconds();
-        var isStored = await table.FailAsync(message, failure, next, cancellationToken).ConfigureAwait(false);
+        var isStored = await shard.Table.FailAsync(message, failure, next, cancellationToken).ConfigureAwait(false);
+        if (isStored)
+        {
+            shard.NoteFailure();
+            FailureStored?.Invoke();
+        }
+
         if (failure.IsFinal)
         {
             if (isStored) LogRefused(logger, message.Id, message.Target, failure.Code);
@@ -69,7 +72,7 @@ internal sealed partial class OutboxCourier(
         }
 
         if (failure.Code != message.ErrorCode) LogFailed(logger, failure.Thrown, message.Id, message.Target, failure.Code);
-        await table.SetDueAsync(message.Target, next, cancellationToken).ConfigureAwait(false);
+        await shard.Table.SetDueAsync(message.Target, next, cancellationToken).ConfigureAwait(false);
         return Delivery.Failed;
     }
 

@@ -4,37 +4,23 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>Works through the targets that commits have named, and sweeps the table for those that nobody works on.</summary>
-internal sealed partial class OutboxRelay(
-    OutboxTable table,
-    OutboxDatabase database,
-    RelayDatabase place,
-    TargetQueue queue,
-    OutboxCourier courier,
-    OutboxInstruments instruments,
-    TimeProvider time,
-    ILogger logger)
+/// <summary>Runs a <see cref="ShardRelay"/> for each table of an outbox, while the host runs.</summary>
+internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, TimeProvider time, ILogger logger)
     : IHostedLifecycleService, IPendingWork, IDisposable
 {
     internal static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(2);
 
-    private const int Workers = 32;
-    private const int MessagesPerTurn = 100;
+    /// <summary>How long a stop waits for the messages of the last requests.</summary>
+    private static readonly TimeSpan LastDeliveries = TimeSpan.FromSeconds(2);
 
-    /// <summary>Few, so that the target of a new commit does not queue behind thousands that keep failing.</summary>
-    private const int TargetsPerSweep = 64;
-
-    private static readonly TimeSpan QueuePause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan ClaimTime = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan CensusPeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopPause = TimeSpan.FromMilliseconds(20);
 
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
-    private string? _lastError;
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        database.RequireUsable();
+        shards.RequireUsable();
         return Task.CompletedTask;
     }
 
@@ -43,28 +29,26 @@ internal sealed partial class OutboxRelay(
     /// <summary>By now the silo or the client has started, and so has a hosted service that migrates the database.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        // The steps of a saga would use that connection beside the test's next request. So only DrainAsync delivers, while the test waits.
-        if (database.IsShared) return Task.CompletedTask;
-
-        var stopping = _stopping.Token;
-        using (ExecutionContext.SuppressFlow())
-        {
-            List<Task> loops = [Task.Run(() => SweepAsync(stopping), CancellationToken.None)];
-            loops.AddRange(Enumerable.Range(0, Workers).Select(_ => Task.Run(() => WorkAsync(stopping), CancellationToken.None)));
-            _running = Task.WhenAll(loops);
-        }
-
+        using var unshared = ExecutionContext.SuppressFlow();
+        _running = Task.Run(() => shards.RunAsync(ServeAsync, _stopping.Token), CancellationToken.None);
         return Task.CompletedTask;
     }
 
     /// <summary>What is left stays in the table, for another process or the next start.</summary>
-    public async Task StoppingAsync(CancellationToken cancellationToken)
-    {
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
+    public Task StoppingAsync(CancellationToken cancellationToken)
+        => shards.AreSweptSeldom ? Task.CompletedTask : EndAsync(cancellationToken);
 
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>By now the web server has answered its last requests.</summary>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        var began = TimeProvider.System.GetTimestamp();
+        while (IsDelivering() && TimeProvider.System.GetElapsedTime(began) < LastDeliveries && !cancellationToken.IsCancellationRequested)
+        {
+            await Task.Delay(StopPause, TimeProvider.System, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        await EndAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -75,99 +59,28 @@ internal sealed partial class OutboxRelay(
 
     public async Task<bool> DrainAsync(CancellationToken cancellationToken)
     {
+        await shards.RefreshAsync(cancellationToken).ConfigureAwait(false);
         var hasWorked = false;
-        foreach (var target in await table.ListTargetsAsync(cancellationToken).ConfigureAwait(false))
+        foreach (var shard in shards.All.Where(shard => shard.Database.IsExpected))
         {
-            while (await courier.DeliverNextAsync(target, cancellationToken).ConfigureAwait(false) != Delivery.NoneDue) hasWorked = true;
+            hasWorked |= await new ShardRelay(shard, courier, time, logger).DrainAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return hasWorked;
     }
 
-    private async Task WorkAsync(CancellationToken stopping)
+    private bool IsDelivering() => !_running.IsCompleted && shards.All.Any(shard => !shard.Database.IsShared && !shard.Queue.IsIdle);
+
+    private async Task EndAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            var target = await queue.TakeAsync(stopping).ConfigureAwait(false);
-            var hasMore = await TryAsync(() => DeliverAsync(target, stopping), stopping).ConfigureAwait(false);
-            queue.Release(target, hasMore);
-        }
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Returns whether the target may have more.</summary>
-    private async Task<bool> DeliverAsync(string target, CancellationToken stopping)
+    private Task ServeAsync(OutboxShard shard, CancellationToken stopping)
     {
-        for (var sent = 0; sent < MessagesPerTurn; sent++)
-        {
-            if (await courier.DeliverNextAsync(target, stopping).ConfigureAwait(false) != Delivery.Ended) return false;
-        }
-
-        return true;
+        // The steps of a saga would use that connection beside the test's next request. So only DrainAsync delivers, while the test waits.
+        if (shard.Database.IsShared) return Task.CompletedTask;
+        return new ShardRelay(shard, courier, time, logger).RunAsync(stopping);
     }
-
-    private async Task SweepAsync(CancellationToken stopping)
-    {
-        long? counted = null;
-        while (true)
-        {
-            var hasMore = await TryAsync(() => QueueDueAsync(stopping), stopping).ConfigureAwait(false);
-            if (counted is null || time.GetElapsedTime(counted.Value) >= CensusPeriod)
-            {
-                counted = time.GetTimestamp();
-                await TryAsync(() => MeasureAsync(stopping), stopping).ConfigureAwait(false);
-            }
-
-            if (!hasMore) await Task.Delay(SweepPeriod, time, stopping).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Returns whether more may be due.</summary>
-    private async Task<bool> QueueDueAsync(CancellationToken stopping)
-    {
-        // A claim would keep the other processes away from these targets.
-        if (courier.IsHeld) return false;
-
-        // New commits go first, but cannot keep the sweep out.
-        var began = time.GetTimestamp();
-        while (queue.Count >= Workers && time.GetElapsedTime(began) < SweepPeriod)
-        {
-            await Task.Delay(QueuePause, time, stopping).ConfigureAwait(false);
-        }
-
-        var now = time.GetUtcNow();
-        var due = DueRange.At(now);
-        if (!await table.HasDueAsync(due, stopping).ConfigureAwait(false)) return false;
-
-        var found = await table.ListDueTargetsAsync(due, TargetsPerSweep, stopping).ConfigureAwait(false);
-        List<string> targets = [.. found.Distinct()];
-        await table.ClaimAsync(targets, due, (now + ClaimTime).ToUnixTimeMilliseconds(), stopping).ConfigureAwait(false);
-        queue.Add(targets);
-        return found.Count == TargetsPerSweep;
-    }
-
-    private async Task<bool> MeasureAsync(CancellationToken stopping)
-    {
-        instruments.Census = null;
-        await place.PlaceAsync().WaitAsync(stopping).ConfigureAwait(false);
-        instruments.Census = await table.CountAsync(stopping).ConfigureAwait(false);
-        _lastError = null;
-        return true;
-    }
-
-    /// <summary>The messages stay in the table, so a later sweep repeats what has failed.</summary>
-    private async Task<bool> TryAsync(Func<Task<bool>> work, CancellationToken stopping)
-    {
-        try
-        {
-            return await work().ConfigureAwait(false);
-        }
-        catch (Exception exception) when (!stopping.IsCancellationRequested)
-        {
-            if (Interlocked.Exchange(ref _lastError, exception.Message) != exception.Message) LogUnusable(logger, exception);
-            return false;
-        }
-    }
-
-    [LoggerMessage(Level = LogLevel.Error, Message = OutboxHealthCheck.Unusable)]
-    private static partial void LogUnusable(ILogger logger, Exception exception);
 }

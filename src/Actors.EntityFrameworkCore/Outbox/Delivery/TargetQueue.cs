@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 
 namespace Actors.EntityFrameworkCore;
@@ -20,6 +21,15 @@ internal sealed class TargetQueue
 
     internal int Count => _waiting.Reader.Count;
 
+    /// <summary>Whether no target waits, and no worker has one.</summary>
+    internal bool IsIdle
+    {
+        get
+        {
+            lock (_phases) return _phases.Count == 0;
+        }
+    }
+
     internal void Add(IEnumerable<string> targets)
     {
         lock (_phases)
@@ -32,11 +42,13 @@ internal sealed class TargetQueue
         }
     }
 
-    internal async Task<string> TakeAsync(CancellationToken cancellationToken)
+    internal async IAsyncEnumerable<string> TakeAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var target = await _waiting.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-        lock (_phases) _phases[target] = Phase.Taken;
-        return target;
+        await foreach (var target in _waiting.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+        {
+            lock (_phases) _phases[target] = Phase.Taken;
+            yield return target;
+        }
     }
 
     /// <summary>Gives a target back. It goes to the end of the queue if it may have more messages.</summary>

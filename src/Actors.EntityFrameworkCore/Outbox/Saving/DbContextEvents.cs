@@ -48,13 +48,13 @@ internal sealed class DbContextEvents : IObserver<KeyValuePair<string, object?>>
     internal static DbContextMessages? Find(DbContext? context)
         => context is not null && Contexts.TryGetValue(context, out var messages) ? messages : null;
 
-    internal static DbContextMessages Follow(DbContext context, Handover handover, ILogger logger)
+    internal static DbContextMessages Follow(DbContext context, ILogger logger)
     {
         if (Find(context) is { } followed) return followed;
 
         var listener = (DiagnosticListener)context.GetService<DiagnosticSource>();
         _ = Subscriptions.GetValue(listener, static source => new(() => Subscribe(source))).Value;
-        return Contexts.GetValue(context, owner => new DbContextMessages(owner, new UntriedMessages(owner, logger), handover));
+        return Contexts.GetValue(context, owner => new DbContextMessages(owner, new UntriedMessages(owner, logger)));
     }
 
     private static IDisposable Subscribe(DiagnosticListener listener) => listener.Subscribe(new DbContextEvents(), Handlers.ContainsKey);

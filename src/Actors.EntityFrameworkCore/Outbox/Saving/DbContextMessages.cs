@@ -5,11 +5,12 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>
 /// Follows the messages of one <see cref="DbContext"/> from their addition to their commit. It alone knows how far a save has come.
 /// </summary>
-internal sealed class DbContextMessages(DbContext context, UntriedMessages untried, Handover handover)
+internal sealed class DbContextMessages(DbContext context, UntriedMessages untried)
 {
     private readonly List<long> _provisional = [];
     private Guid? _transaction;
     private SavePhase _phase;
+    private OutboxShard? _shard;
 
     /// <summary>Whether the save in progress updates or deletes rows, so that its messages need new numbers.</summary>
     private bool _changesRows;
@@ -30,10 +31,13 @@ internal sealed class DbContextMessages(DbContext context, UntriedMessages untri
 
     internal UnsavedMessages Unsaved { get; } = new(context, untried);
 
-    internal UncommittedMessages Uncommitted { get; } = new(context, handover);
+    internal UncommittedMessages Uncommitted { get; } = new(context);
 
     /// <summary>Whether the save in progress has messages, and its table has not been checked.</summary>
     internal bool NeedsCheck => _phase == SavePhase.Unchecked && Unsaved.HasAny;
+
+    /// <summary>Names the table of the next save.</summary>
+    internal void SaveTo(OutboxShard shard) => _shard = shard;
 
     /// <summary>Call it before the first command of a save, when its table has been checked.</summary>
     /// <param name="hasTransaction">Whether that command has a transaction. A save of one statement needs none.</param>
@@ -55,12 +59,21 @@ internal sealed class DbContextMessages(DbContext context, UntriedMessages untri
         var saved = Unsaved.ListTracked();
         if (_phase != SavePhase.Unchecked && Uncommitted.IsInTransaction) KeepNumbers();
         EndSave();
-        if (saved.Count > 0) Uncommitted.Add(saved);
+        if (saved.Count == 0 || _shard is null) return;
+
+        // Somebody else can commit the transaction without telling this context.
+        _shard.Database.NoteActivity();
+        Uncommitted.Add(saved, _shard.Handover);
     }
 
     internal void FailSave(Exception failure)
     {
-        if (_phase == SavePhase.Committing) UncommittedMessages.FailCommit(Unsaved.ListTracked(), failure);
+        if (_phase == SavePhase.Committing)
+        {
+            _shard?.Database.NoteActivity();
+            UncommittedMessages.FailCommit(Unsaved.ListTracked(), failure);
+        }
+
         EndSave();
     }
 

@@ -22,6 +22,7 @@ internal sealed class Handover(OutboxDatabase database, MemoryRows memory, Targe
     internal void Complete(List<OutboxMessage> messages)
     {
         if (database.Reach == DatabaseReach.InMemory) memory.Add(messages);
+        database.NoteActivity();
         queue.Add(messages.Select(message => message.Target).Distinct().Take(TargetsPerCommit));
     }
 }

@@ -8,17 +8,15 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Adds messages to the contexts of one type.</summary>
-/// <param name="database">The database that the relay reads.</param>
-/// <param name="handover">Takes the messages after their commit.</param>
+/// <param name="shards">The tables that the relay reads.</param>
 /// <param name="cipher">Encrypts secrets.</param>
 /// <param name="time">The clock.</param>
 /// <param name="silo">Returns the targets of this process; null if it is no silo.</param>
 /// <param name="logger">The outbox's log.</param>
 internal sealed partial class OutboxWriter(
-    OutboxDatabase database, Handover handover, MessageCipher cipher, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
+    IOutboxShards shards, MessageCipher cipher, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
 {
     private int _hasWarnedOfOrder;
-    private int _hasWarnedOfSharing;
 
     /// <summary>Checks the inputs and signals of sagas.</summary>
     internal LostValues LostValues { get; } = new(logger);
@@ -48,16 +46,20 @@ internal sealed partial class OutboxWriter(
     internal void Add(DbContext context, OutboxMessage message)
     {
         MessageMetadata.Capture(context, message);
-        RequireReach(context);
+        var hasGuard = FindGuard(context) is not null;
+        var shard = shards.FindForMessage(context, isGuarded: hasGuard && context.Database.IsRelational());
+        shard?.RequireReach(context);
         var now = Now;
         message.Id = Guid.CreateVersion7();
         message.Since = now.ToUnixTimeMilliseconds();
         message.DueAt = (now + OutboxRelay.SweepPeriod).ToUnixTimeMilliseconds();
 
-        var unsaved = DbContextEvents.Follow(context, handover, logger).Unsaved;
+        var messages = DbContextEvents.Follow(context, logger);
+        var unsaved = messages.Unsaved;
+        if (shard is not null) messages.SaveTo(shard);
 
         // Without the interceptors, a retry cannot be compared with the failed run.
-        if (FindGuard(context) is null) StrategyRuns.NoteOtherWrite();
+        if (!hasGuard) StrategyRuns.NoteOtherWrite();
         var admission = StrategyRuns.Admit(message, unsaved.IsUnsaved);
         if (admission == Admission.AlreadyInContext || !unsaved.Add(message)) return;
         if (admission == Admission.EqualsCommitted) LogRepeatAfterCommit(logger, message.Target);
@@ -65,7 +67,7 @@ internal sealed partial class OutboxWriter(
 
         cipher.Encrypt(message);
         var entry = context.Add(message);
-        if (entry.Property(added => added.Sequence).IsTemporary || database.Reach == DatabaseReach.InMemory) return;
+        if (entry.Property(added => added.Sequence).IsTemporary || shard?.Database.Reach == DatabaseReach.InMemory) return;
 
         entry.State = EntityState.Detached;
         throw new ActorsSetupException(
@@ -86,8 +88,7 @@ internal sealed partial class OutboxWriter(
         var own = application is null ? null : DbContextOutbox.Find(application, context.GetType());
         if (own is null) return RunningOutboxes.Find(context);
 
-        var isDelivered = own.Database.Reach == DatabaseReach.InMemory || own.Database.Is(DatabaseFacts.IdentityOf(context));
-        return isDelivered ? own : null;
+        return own.Shards.Serves(context, isOwn: true) ? own : null;
     }
 
     private static Refusal? Check(ILocalTargets targets, OutboxMessage message) => message.Type switch
@@ -100,23 +101,9 @@ internal sealed partial class OutboxWriter(
         _ => targets.CheckCommand(message.Kind[EntityAttribute.KindPrefix.Length..], message.Name, message.Body),
     };
 
-    private void RequireReach(DbContext context)
-    {
-        if (!database.IsShared) return;
-        if (database.Reach == DatabaseReach.InMemory)
-        {
-            if (Interlocked.Exchange(ref _hasWarnedOfSharing, 1) == 0) LogHeld(logger, context.GetType().Name);
-            return;
-        }
-
-        throw new ActorsSetupException(
-            $"All contexts of {context.GetType().Name} share one connection, but the outbox needs connections of its own, so that it reads "
-            + "only what is committed. Configure the context with a connection string. In a test, a database in memory works too.");
-    }
-
     private void WarnOfOrder(DbContext context)
     {
-        if (database.Reach != DatabaseReach.OwnConnections || Providers.Of(context) == Provider.Sqlite) return;
+        if (Providers.Of(context) is Provider.Sqlite or Provider.InMemory) return;
         if (Interlocked.Exchange(ref _hasWarnedOfOrder, 1) == 0) LogUnordered(logger, context.GetType().Name);
     }
 
@@ -125,14 +112,6 @@ internal sealed partial class OutboxWriter(
         Message = "The options of a {Context} were built by hand, so its concurrent saves to one row can be delivered in another order. "
             + "Outside of tests, register it with AddDbContext, and pass the options of its constructor to DbContext.")]
     private static partial void LogUnordered(ILogger logger, string context);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "All contexts of {Context} share one connection, which steps and requests cannot use at the same time. So its messages "
-            + "wait until a test with WithActorsTestHost calls SettleAsync. To have them delivered at once, keep that connection open, "
-            + "but give it and the contexts the connection string 'Data Source=NAME;Mode=Memory;Cache=Shared', with a new name for "
-            + "each factory.")]
-    private static partial void LogHeld(ILogger logger, string context);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -14,8 +14,5 @@ internal static class RunningOutboxes
 
     /// <summary>Returns the newest outbox that delivers from the database of a context, or null.</summary>
     internal static DbContextOutbox? Find(DbContext context)
-    {
-        var database = DatabaseFacts.IdentityOf(context);
-        return s_all.FindLast(outbox => outbox.ContextType.IsInstanceOfType(context) && outbox.Database.Is(database));
-    }
+        => s_all.FindLast(outbox => outbox.ContextType.IsInstanceOfType(context) && outbox.Shards.Serves(context, isOwn: false));
 }

@@ -5,10 +5,11 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>The messages that one context has saved in its latest transaction. Their commit hands them to the relay.</summary>
-internal sealed class UncommittedMessages(DbContext context, Handover handover)
+internal sealed class UncommittedMessages(DbContext context)
 {
     private List<OutboxMessage> _messages = [];
     private Guid? _transaction;
+    private Handover? _handover;
     private CommitOutcome _outcome = new();
 
     internal bool IsInTransaction => context.Database.CurrentTransaction is not null || Ambient is not null;
@@ -25,10 +26,11 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
     }
 
     /// <summary>Takes the messages of a successful save.</summary>
-    internal void Add(List<OutboxMessage> saved)
+    internal void Add(List<OutboxMessage> saved, Handover handover)
     {
         if (context.Database.CurrentTransaction is { } transaction)
         {
+            _handover = handover;
             AddToTransaction(transaction.TransactionId, saved);
             return;
         }
@@ -37,28 +39,28 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
         foreach (var message in saved) message.Commit = outcome;
         if (Ambient is not { } ambient)
         {
-            Complete(outcome, saved);
+            Complete(outcome, saved, handover);
             return;
         }
 
         ambient.TransactionCompleted += (_, ended) =>
         {
             var status = ended.Transaction?.TransactionInformation.Status;
-            if (status == TransactionStatus.Committed) Complete(outcome, saved);
+            if (status == TransactionStatus.Committed) Complete(outcome, saved, handover);
             if (status == TransactionStatus.InDoubt) outcome.State = CommitState.InDoubt;
         };
     }
 
     internal void BeginCommit(Guid transaction)
     {
-        if (transaction == _transaction) handover.Prepare(context, _messages);
+        if (transaction == _transaction) _handover!.Prepare(context, _messages);
     }
 
     internal void CompleteCommit(Guid transaction)
     {
         if (transaction != _transaction) return;
 
-        Complete(_outcome, _messages);
+        Complete(_outcome, _messages, _handover!);
         _messages = [];
     }
 
@@ -67,6 +69,12 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
     {
         var isOwnCommit = error.TransactionId == _transaction && error.Action == "Commit";
         if (isOwnCommit && CommitOutcome.LeavesDoubt(error.Exception)) _outcome.State = CommitState.InDoubt;
+    }
+
+    private static void Complete(CommitOutcome outcome, List<OutboxMessage> messages, Handover handover)
+    {
+        outcome.State = CommitState.Succeeded;
+        handover.Complete(messages);
     }
 
     private void AddToTransaction(Guid transaction, List<OutboxMessage> saved)
@@ -80,11 +88,5 @@ internal sealed class UncommittedMessages(DbContext context, Handover handover)
 
         foreach (var message in saved) message.Commit = _outcome;
         _messages.AddRange(saved);
-    }
-
-    private void Complete(CommitOutcome outcome, List<OutboxMessage> messages)
-    {
-        outcome.State = CommitState.Succeeded;
-        handover.Complete(messages);
     }
 }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Globalization;
 using System.Linq.Expressions;
 using Microsoft.EntityFrameworkCore;
@@ -34,13 +35,14 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
     public async Task<OutboxCensus> CountAsync(CancellationToken cancellationToken)
     {
         var values = await AggregateAsync(Query, cancellationToken).ConfigureAwait(false);
-        return new OutboxCensus(Pending: values[0]!.Value, Failed: values[1]!.Value, OldestSince: values[2]);
+        return new OutboxCensus(Pending: values[0]!.Value, Failed: values[1]!.Value, OldestSince: values[2], NextDueAt: values[3]);
 
         static string Query(string table, Func<string, string> columnOf)
         {
             var code = columnOf(nameof(OutboxMessage.ErrorCode));
             var since = columnOf(nameof(OutboxMessage.Since));
-            return $"SELECT COUNT(*), COUNT({code}), MIN({since}) FROM {table}";
+            var dueAt = columnOf(nameof(OutboxMessage.DueAt));
+            return $"SELECT COUNT(*), COUNT({code}), MIN({since}), MIN({dueAt}) FROM {table}";
         }
     }
 
@@ -71,10 +73,10 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
     {
         return database.UseOpenAsync(ReadRowAsync, cancellationToken);
 
-        async Task<long?[]> ReadRowAsync(DbContext context)
+        async Task<long?[]> ReadRowAsync(DbContext context, DbConnection connection)
         {
             var type = OutboxTable.RequireInModel(context);
-            await using var command = context.Database.GetDbConnection().CreateCommand();
+            await using var command = connection.CreateCommand();
             var table = DatabaseAddress.TableOf(context, type);
             command.CommandText = query(table, property => DatabaseAddress.ColumnOf(context, type, property));
             await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);

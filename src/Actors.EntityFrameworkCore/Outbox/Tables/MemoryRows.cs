@@ -35,7 +35,8 @@ internal sealed class MemoryRows : IMessageRows
     {
         var rows = CopyAll();
         var failed = rows.Count(row => row.ErrorCode is not null);
-        return Task.FromResult(new OutboxCensus(rows.Count, failed, rows.Min(row => (long?)row.Since)));
+        var oldest = rows.Min(row => (long?)row.Since);
+        return Task.FromResult(new OutboxCensus(rows.Count, failed, oldest, rows.Min(row => (long?)row.DueAt)));
     }
 
     internal void Add(IEnumerable<OutboxMessage> messages)

@@ -1,98 +1,77 @@
-using Actors.Hosting;
+using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>The database of one type of context, which the relay reaches each time through a new context.</summary>
-/// <param name="scopes">The application's services.</param>
-/// <param name="type">The type of the context.</param>
-/// <param name="createContext">Returns a context from the application's factory; null if it has none.</param>
-internal sealed class OutboxDatabase(IServiceScopeFactory scopes, Type type, Func<IServiceProvider, DbContext?> createContext) : IDisposable
+/// <summary>One database with an outbox, which the relay reaches each time through a new context.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and a query can outlast its shard.")]
+internal abstract class OutboxDatabase
 {
     /// <summary>The application needs the rest of its pool.</summary>
     private const int ConnectionsMax = 4;
 
     private readonly SemaphoreSlim _connections = new(ConnectionsMax);
-    private DatabaseFacts? _facts;
 
     internal DatabaseReach Reach => Facts.Reach;
 
     /// <inheritdoc cref="DatabaseFacts.IsShared"/>
     internal bool IsShared => Facts.IsShared;
 
-    private DatabaseFacts Facts => _facts ??= Inspect();
+    /// <summary>Names it in the log.</summary>
+    internal abstract string Name { get; }
 
-    public void Dispose() => _connections.Dispose();
+    /// <summary>Whether it should have the table. If not, a failure to read it is no fault.</summary>
+    internal virtual bool IsExpected => true;
 
-    /// <summary>Checks what needs no connection.</summary>
-    internal void RequireUsable() => _ = Facts;
+    internal abstract DatabaseFacts Facts { get; }
 
-    /// <summary>Whether this is the database with an identity. False until the start of its application has inspected it.</summary>
-    internal bool Is(object identity) => identity.Equals(_facts?.Identity);
+    /// <summary>Call it when the table may have got a message that only a sweep finds.</summary>
+    internal virtual void NoteActivity()
+    {
+    }
+
+    /// <summary>Runs the count that precedes the sweeps. Returns when there may be something to sweep.</summary>
+    /// <param name="count">Returns what the table holds, or null if it cannot be read.</param>
+    /// <param name="stopping">Ends the wait.</param>
+    internal virtual Task WaitForWorkAsync(Func<Task<OutboxCensus?>> count, CancellationToken stopping) => count();
 
     /// <summary>For commands that bypass EF Core.</summary>
-    internal Task<T> UseOpenAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken) => UseAsync(
-        async context =>
-        {
-            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-            try
-            {
-                return await use(context).ConfigureAwait(false);
-            }
-            finally
-            {
-                // A pooled context would keep its connection open for the application's next request.
-                await context.Database.CloseConnectionAsync().ConfigureAwait(false);
-            }
-        },
-        cancellationToken);
+    internal Task<T> UseOpenAsync<T>(Func<DbContext, DbConnection, Task<T>> use, CancellationToken cancellationToken)
+        => UseAsync(context => ConnectAsync(context, connection => use(context, connection), cancellationToken), cancellationToken);
 
     internal async Task<T> UseAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
     {
         await _connections.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            using var untraced = OutboxInstruments.HideQueries();
-            await using var scope = scopes.CreateAsyncScope();
-            var registered = FindContext(scope.ServiceProvider);
-            await using var created = registered is null ? CreateContext(scope.ServiceProvider) : null;
-            var context = registered ?? created!;
-            using var unpooled = UnpooledSqlite.Begin(context);
-            return await use(context).ConfigureAwait(false);
+            return await WithContextAsync(UseUnpooledAsync, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
             _connections.Release();
         }
+
+        async Task<T> UseUnpooledAsync(DbContext context)
+        {
+            using var unpooled = UnpooledSqlite.Begin(context);
+            return await use(context).ConfigureAwait(false);
+        }
     }
 
-    private DatabaseFacts Inspect()
+    protected abstract Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken);
+
+    protected virtual async Task<T> ConnectAsync<T>(DbContext context, Func<DbConnection, Task<T>> use, CancellationToken cancellationToken)
     {
+        await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return Use(one => Use(other => DatabaseFacts.Of(one, other)));
+            return await use(context.Database.GetDbConnection()).ConfigureAwait(false);
         }
-        catch (Exception exception) when (exception is not ActorsSetupException)
+        finally
         {
-            throw new ActorsSetupException(
-                $"The outbox has to create a {type.Name} outside of any request, but that has failed: {exception.Message} If the context "
-                + $"needs a tenant, call AddActorsOutbox<{type.Name}>(outbox => outbox.UseTenants<YourTenants>()).",
-                exception);
+            // A pooled context would keep its connection open for the application's next request.
+            await context.Database.CloseConnectionAsync().ConfigureAwait(false);
         }
     }
-
-    private T Use<T>(Func<DbContext, T> use)
-    {
-        using var scope = scopes.CreateScope();
-        var registered = FindContext(scope.ServiceProvider);
-        using var created = registered is null ? CreateContext(scope.ServiceProvider) : null;
-        return use(registered ?? created!);
-    }
-
-    private DbContext? FindContext(IServiceProvider scope) => (DbContext?)scope.GetService(type);
-
-    /// <summary>Some applications register only a factory, whose contexts the scope does not dispose.</summary>
-    private DbContext CreateContext(IServiceProvider scope) => createContext(scope) ?? throw new ActorsSetupException(
-        $"The outbox needs a {type.Name} from the application's services. Call services.AddDbContext<{type.Name}>().");
 }

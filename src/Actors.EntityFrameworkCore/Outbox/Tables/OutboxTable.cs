@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>Reads and changes the outbox of one type of context.</summary>
+/// <summary>Reads and changes one table of an outbox.</summary>
 internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 {
     private const long Never = OutboxMessage.Never;
@@ -12,8 +12,6 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     private static readonly List<int> Starts = [(int)MessageType.Start, (int)MessageType.DroppableStart, (int)MessageType.EncryptedSagaStart];
 
     private readonly DatabaseRows _stored = new(database);
-
-    internal event Action? FailureStored;
 
     private IMessageRows Rows => database.Reach == DatabaseReach.OwnConnections ? _stored : memory;
 
@@ -66,10 +64,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
             rows => Waiting(rows).Where(row => row.Id == message.Id && row.Since == message.Since),
             change,
             cancellationToken).ConfigureAwait(false);
-        if (changed == 0) return false;
-
-        FailureStored?.Invoke();
-        return true;
+        return changed > 0;
     }
 
     /// <summary>Sets when a sweep next looks at a target.</summary>
@@ -106,8 +101,12 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 /// <param name="Pending">All messages.</param>
 /// <param name="Failed">Those whose last attempt has failed.</param>
 /// <param name="OldestSince">When the oldest was saved; null if there is none.</param>
-internal sealed record OutboxCensus(long Pending, long Failed, long? OldestSince)
+/// <param name="NextDueAt">When the first is due; null if there is none.</param>
+internal sealed record OutboxCensus(long Pending, long Failed, long? OldestSince, long? NextDueAt = null)
 {
+    internal static OutboxCensus Sum(IReadOnlyCollection<OutboxCensus> parts)
+        => new(parts.Sum(part => part.Pending), parts.Sum(part => part.Failed), parts.Min(part => part.OldestSince));
+
     internal TimeSpan AgeAt(DateTimeOffset now)
         => TimeSpan.FromMilliseconds(Math.Max(now.ToUnixTimeMilliseconds() - (OldestSince ?? long.MaxValue), 0));
 }

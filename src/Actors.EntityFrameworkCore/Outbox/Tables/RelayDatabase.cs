@@ -19,56 +19,27 @@ internal sealed class RelayDatabase(OutboxDatabase database)
     /// <summary>Finds the relay's table before a save needs it. That save would hold one connection while it waits for another.</summary>
     internal Task PlaceAsync() => IsRead ? AskRelayAsync(outdated: null) : Task.CompletedTask;
 
-    /// <summary>Call it while the context's connection is open.</summary>
-    /// <exception cref="ActorsSetupException">The context saves its messages somewhere else.</exception>
-    internal void RequireSame(DbContext context)
-    {
-        if (!IsRead) return;
-
-        using var query = CreateQuery(context);
-        RequireAsync(context, Describe(context, query?.ExecuteScalar())).GetAwaiter().GetResult();
-    }
-
-    /// <inheritdoc cref="RequireSame"/>
-    internal async Task RequireSameAsync(DbContext context, CancellationToken cancellationToken)
-    {
-        if (!IsRead) return;
-
-        var place = await PlaceOfAsync(context, cancellationToken).ConfigureAwait(false);
-        await RequireAsync(context, place).WaitAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private static async Task<string> PlaceOfAsync(DbContext context, CancellationToken cancellationToken)
-    {
-        using var query = CreateQuery(context);
-        return Describe(context, query is null ? null : await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false));
-    }
-
-    private static string TableOf(DbContext context) => DatabaseAddress.TableOf(context, OutboxTable.RequireInModel(context));
-
-    private static string Describe(DbContext context, object? resolvedTable)
+    /// <summary>Names the table that a context's open connection writes to.</summary>
+    internal static string PlaceOf(DbContext context)
     {
         var connection = context.Database.GetDbConnection();
-        return $"{resolvedTable as string ?? TableOf(context)} of '{connection.Database}' at '{DatabaseAddress.ServerOf(connection)}'";
+        using var query = CreateQuery(context, connection);
+        return Describe(context, connection, query?.ExecuteScalar());
     }
 
-    /// <summary>In PostgreSQL, the search path of the session decides which table a name means. Other databases need no query.</summary>
-    private static DbCommand? CreateQuery(DbContext context)
+    /// <inheritdoc cref="PlaceOf"/>
+    internal static async Task<string> PlaceOfAsync(DbContext context, DbConnection connection, CancellationToken cancellationToken)
     {
-        if (Providers.Of(context) != Provider.Postgres) return null;
-
-        var query = context.Database.GetDbConnection().CreateCommand();
-        query.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
-        query.CommandText = "SELECT relnamespace::regnamespace || '.' || relname FROM pg_class WHERE oid = to_regclass(@name)";
-        var name = query.CreateParameter();
-        name.ParameterName = "name";
-        name.Value = TableOf(context);
-        query.Parameters.Add(name);
-        return query;
+        using var query = CreateQuery(context, connection);
+        var resolved = query is null ? null : await query.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
+        return Describe(context, connection, resolved);
     }
 
-    private async Task RequireAsync(DbContext context, string place)
+    /// <exception cref="ActorsSetupException">The context saves its messages somewhere else.</exception>
+    internal async Task RequireAsync(DbContext context, string place)
     {
+        if (!IsRead) return;
+
         var known = AskRelayAsync(outdated: null);
         if (place == await known.ConfigureAwait(false)) return;
 
@@ -76,9 +47,31 @@ internal sealed class RelayDatabase(OutboxDatabase database)
         var current = await AskRelayAsync(outdated: known).ConfigureAwait(false);
         if (place == current) return;
 
+        var name = context.GetType().Name;
         throw new ActorsSetupException(
-            $"This {context.GetType().Name} saves its messages in {place}, but they are delivered from {current}. Nothing was saved. "
-            + "Use a context type of its own for each database, or put the outbox into a schema that all tenants share.");
+            $"This {name} saves its messages in {place}, but they are delivered from {current}. Nothing was saved. If the tenant decides "
+            + $"that, call AddActorsOutbox<{name}>(outbox => outbox.UseTenants<YourTenants>()), and choose the database or the schema "
+            + "in the connection string, the model or a connection interceptor.");
+    }
+
+    private static string TableOf(DbContext context) => DatabaseAddress.TableOf(context, OutboxTable.RequireInModel(context));
+
+    private static string Describe(DbContext context, DbConnection connection, object? resolvedTable)
+        => $"{resolvedTable as string ?? TableOf(context)} of '{connection.Database}' at '{DatabaseAddress.ServerOf(connection)}'";
+
+    /// <summary>In PostgreSQL, the search path of the session decides which table a name means. Other databases need no query.</summary>
+    private static DbCommand? CreateQuery(DbContext context, DbConnection connection)
+    {
+        if (Providers.Of(context) != Provider.Postgres) return null;
+
+        var query = connection.CreateCommand();
+        query.Transaction = context.Database.CurrentTransaction?.GetDbTransaction();
+        query.CommandText = "SELECT relnamespace::regnamespace || '.' || relname FROM pg_class WHERE oid = to_regclass(@name)";
+        var name = query.CreateParameter();
+        name.ParameterName = "name";
+        name.Value = TableOf(context);
+        query.Parameters.Add(name);
+        return query;
     }
 
     private Task<string> AskRelayAsync(Task<string>? outdated)
@@ -89,7 +82,9 @@ internal sealed class RelayDatabase(OutboxDatabase database)
 
             // The relay runs in no request. Its context must not see the caller's ambient values, such as the tenant.
             using var unshared = ExecutionContext.SuppressFlow();
-            return _place = Task.Run(() => database.UseOpenAsync(context => PlaceOfAsync(context, default), default));
+            return _place = Task.Run(AskAsync);
         }
+
+        Task<string> AskAsync() => database.UseOpenAsync((context, connection) => PlaceOfAsync(context, connection, default), default);
     }
 }

@@ -1,0 +1,44 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>The outbox of a context that always has the same database.</summary>
+internal sealed class SingleShard : IOutboxShards
+{
+    private readonly SingleDatabase _database;
+    private readonly OutboxShard _shard;
+
+    internal SingleShard(DbContextSource source, ILogger logger)
+    {
+        _database = new SingleDatabase(source);
+        _shard = new OutboxShard(_database, logger);
+    }
+
+    public OutboxStatus Status => _shard.IsUnreachable ? new(Census: null, Unreachable: 1) : new(_shard.Census, Unreachable: 0);
+
+    public bool AreSweptSeldom => false;
+
+    public IReadOnlyList<OutboxShard> All => [_shard];
+
+    public IReadOnlyList<OutboxShard> WithFailures => All;
+
+    public void RequireUsable() => _database.RequireUsable();
+
+    public OutboxShard FindForMessage(DbContext context, bool isGuarded) => _shard;
+
+    public Task<OutboxShard> FindForSaveAsync(DbContext context, string place) => Task.FromResult(_shard);
+
+    public bool Serves(DbContext context, bool isOwn)
+    {
+        if (isOwn && _database.Reach == DatabaseReach.InMemory) return true;
+        return _database.Is(DatabaseFacts.IdentityOf(context));
+    }
+
+    public Task RunAsync(Func<OutboxShard, CancellationToken, Task> serve, CancellationToken stopping) => serve(_shard, stopping);
+
+    public Task RefreshAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task<OutboxStatus> CheckAsync(CancellationToken cancellationToken)
+        => new(await _shard.Table.CountAsync(cancellationToken).ConfigureAwait(false), Unreachable: 0);
+}
