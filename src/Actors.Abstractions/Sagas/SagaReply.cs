@@ -12,7 +12,14 @@ public abstract record SagaReply
     /// <param name="Saga">The saga after the request.</param>
     /// <param name="Created">Whether this request started the saga.</param>
     [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaReply.Done")]
-    public sealed record Done([property: Id(0)] SagaDescription Saga, [property: Id(1)] bool Created = false) : SagaReply;
+    public sealed record Done([property: Id(0)] SagaDescription Saga, [property: Id(1)] bool Created = false) : SagaReply
+    {
+        /// <summary>
+        /// Whether a start has found a saga whose context is not the caller's. Null for other requests, and from a silo of 0.6.0.
+        /// </summary>
+        [Id(2)]
+        internal bool? HasOtherContext { get; init; }
+    }
 
     /// <summary>The request was refused. Nothing was changed.</summary>
     [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaReply.Refused")]

@@ -88,7 +88,10 @@ public sealed class JobClient
         var done = await handle.Saga.SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken)
             .ConfigureAwait(false);
         var job = handle.Describe(done.Saga);
-        if (done.Created || FindDifference(job, at) is not { } difference) return (handle, job, done.Created);
+
+        // A silo of 0.6.0 does not compare the contexts.
+        var hasOtherContext = done.HasOtherContext ?? !job.Context.Equals(ActorsContext.Current);
+        if (done.Created || FindDifference(job, at, hasOtherContext) is not { } difference) return (handle, job, done.Created);
         var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id.";
         throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
     }
@@ -104,10 +107,10 @@ public sealed class JobClient
         new Refusal(ActorsErrorCode.Unavailable, "A silo of a release without jobs has answered. Finish the upgrade, and try again."));
 
     /// <summary>Returns why the job with the same id and input will not do what this caller asks for, or null.</summary>
-    private static string? FindDifference(JobDescription first, DateTimeOffset? at)
+    private static string? FindDifference(JobDescription first, DateTimeOffset? at, bool hasOtherContext)
     {
         if (first.Status == JobStatus.Cancelled) return "was cancelled";
-        if (!first.Context.Equals(ActorsContext.Current)) return "was enqueued in another context";
+        if (hasOtherContext) return "was enqueued in another context";
         return at is null || at == first.DueAt ? null : $"is due at {SagaTime.Format(first.DueAt)}";
     }
 }

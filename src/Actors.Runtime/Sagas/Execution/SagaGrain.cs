@@ -288,9 +288,15 @@ internal sealed class SagaGrain(
             if (!JobStates.IsWaiting(reply.Image.State)) Driver.Drive();
         }
 
-        // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.
+        // A signal reaches the saga even if its start is refused for other input.
         var saga = reply.Image.State;
-        return ReplyOf(reply with { Created = (saga?.CallerNonce ?? saga?.Start) == start.Origin.Nonce });
+        var isAccepted = reply.Refusal is null || signal is not null;
+        if (reply.HasOtherContext && isAccepted) new SagaLog(Key, logger).OtherContext(saga!, ActorsContext.Current);
+        if (reply.Refusal is { } refusal) return new SagaReply.Refused(refusal);
+
+        // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.
+        var isCreator = (saga!.CallerNonce ?? saga.Start) == start.Origin.Nonce;
+        return new SagaReply.Done(Describe(saga), isCreator) { HasOtherContext = reply.HasOtherContext };
     }
 
     /// <summary>Returns the blueprint for a job whose class no silo has; null if the job is to be refused.</summary>

@@ -39,6 +39,9 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         LogAttemptFailed(key, name, attempt.Undo, attempt.Number, failure.Code, failure.Detail);
     }
 
+    internal void OtherContext(SagaState saga, ActorsContext caller)
+        => LogOtherContext(saga.Job is null ? "saga" : "job", key, saga.Context.ToString(), caller.ToString());
+
     internal void ThrewLate(Exception exception) => LogThrewLate(exception, key);
 
     internal void FieldsLeftOut(string step, Exception exception) => LogFieldsLeftOut(exception, key, step);
@@ -115,6 +118,12 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         Message = "Saga '{Key}' repeats '{Step}', which has been in doubt for more than a day. Its target may have forgotten the key, and "
             + "execute it twice. Check that there, and give the step a KeyLifetime.")]
     private partial void LogOldKey(RecordKey key, string step);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The {Noun} '{Key}' belongs to the context {Owner}, so a call with its id in the context {Caller} has started nothing. "
+            + "If two tenants can choose the same id, put the tenant into it.")]
+    private partial void LogOtherContext(string noun, RecordKey key, string owner, string caller);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The progress of '{Key}' was not stored.")]
     private partial void LogProgressLost(Exception exception, RecordKey key);

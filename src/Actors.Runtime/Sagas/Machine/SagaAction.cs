@@ -34,6 +34,9 @@ internal sealed record MachineReply(RecordImage<SagaState> Image, SagaAction Act
     /// <summary>Whether the request started the saga.</summary>
     public bool Created { get; init; }
 
+    /// <summary>Whether a start has found a saga whose context is not the caller's.</summary>
+    public bool HasOtherContext { get; init; }
+
     /// <summary>Whether the decision has written anything.</summary>
     public bool HasWritten { get; init; }
 

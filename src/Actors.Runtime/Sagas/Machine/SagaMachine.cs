@@ -17,7 +17,7 @@ internal static class SagaMachine
     public static SagaDecision Start(DecisionContext context, StartSaga request, string inputHash, SagaOrigin origin)
     {
         var (image, plan, now) = (context.Image, context.Plan, context.Now);
-        if (image.State is { } existing) return RepeatStart(image, existing, inputHash);
+        if (image.State is { } existing) return RepeatStart(image, existing, inputHash, origin.Context ?? ActorsContext.Empty);
 
         var saga = new SagaState
         {
@@ -218,9 +218,18 @@ internal static class SagaMachine
         return length > TimeSpan.Zero ? now.Latest + length : now.Utc;
     }
 
-    private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash)
+    /// <summary>
+    /// Another context is reported, and not refused. It can be another tenant, but also another user who repeats the same request.
+    /// </summary>
+    private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash, ActorsContext caller)
     {
         if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.SagaPurged);
+        var found = CompareInput(image, existing, inputHash);
+        return found with { Reply = found.Reply with { HasOtherContext = !existing.Context.Equals(caller) } };
+    }
+
+    private static SagaDecision CompareInput(RecordImage<SagaState> image, SagaState existing, string inputHash)
+    {
         if (existing.InputHash == inputHash) return SagaDecisions.Keep(image);
         var first = existing.Job is null ? "A saga with this id was started" : "A job with this id was enqueued";
         var detail = $"{first} with different input. Use the same input or a new id.";
