@@ -114,6 +114,25 @@ public sealed class JobMessageTests(SqliteBooks app)
         Assert.Equal(1, await app.CountLinesAsync(options.Id));
     }
 
+    [Theory]
+    [InlineData("acme", 0)]
+    [InlineData("globex", 1)]
+    public async Task A_job_that_is_dropped_for_that_of_another_context_is_reported(string second, int warnings)
+    {
+        var options = new JobOptions { Id = $"shared-with-{second}" };
+        var database = await TenantApp.MigrateAsync(await app.CreateDatabaseAsync());
+        using var instance = app.NewInstance(database);
+        foreach (var tenant in new[] { "acme", second })
+        {
+            using var context = ActorsContext.Set("tenant", tenant);
+            await OutboxSpec.SaveAsync(instance, books => books.Enqueue(new Memo("monthly"), options, dropIfEnqueued: true));
+        }
+
+        await instance.Services.GetRequiredService<IPendingWork>().DrainAsync(Cancel);
+
+        Assert.Equal(warnings, GuestTests.WarningsOf(instance).Count(line => line.Contains("another context", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_cancellation_of_no_job_leaves_a_later_job_with_its_id_alone()
     {

@@ -31,6 +31,12 @@ internal sealed record Failure(string Code, string Detail)
             + "dropIfEnqueued: true to Enqueue if a second job should do nothing.",
     };
 
+    internal static Failure IdTakenInOtherContext { get; } = IdTaken with
+    {
+        Detail = "A job or a saga of another context, such as another tenant's, has this id, so this message has started nothing. "
+            + "Drop it, and put the tenant into the id.",
+    };
+
     internal static Failure ContextUnreadable { get; } = new(
         "context-unreadable",
         "The message has a context that this process cannot read, so it was not delivered. Call modelBuilder.AddActors() in every "

@@ -37,7 +37,8 @@ internal sealed partial class OutboxCourier(
 
         await table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
         instruments.Count(failure is null ? "delivered" : "dropped");
-        if (failure is not null) LogDropped(logger, message.Id, message.Target, failure.Code);
+        if (failure == Failure.IdTakenInOtherContext) LogDroppedForOtherContext(logger, message.Id, message.Target);
+        else if (failure is not null) LogDropped(logger, message.Id, message.Target, failure.Code);
         return Delivery.Ended;
     }
 
@@ -103,6 +104,12 @@ internal sealed partial class OutboxCourier(
         Level = LogLevel.Information,
         Message = "The outbox message {MessageId} to {Target} was dropped after '{Code}', as its sender has allowed.")]
     private static partial void LogDropped(ILogger logger, Guid messageId, string target, string code);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The outbox message {MessageId} was dropped, as its sender has allowed, but {Target} was started in another context. "
+            + "If that is another tenant's, the sender's own work has not run. Put the tenant into the id.")]
+    private static partial void LogDroppedForOtherContext(ILogger logger, Guid messageId, string target);
 }
 
 /// <summary>What became of a target's next message.</summary>
