@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors;
@@ -5,6 +6,10 @@ namespace Actors;
 /// <summary>Calls the application's code within its filters. Only the code decides whether the call has succeeded.</summary>
 internal static class FilteredCalls
 {
+    private const string NoFilter = "A job, a step or a subscriber has a context, but this process has no filter, so its scoped services "
+        + "do not get the context's values, such as the tenant. Register an IActorsFilter with AddActorsFilter. "
+        + "If your code reads ActorsContext.Current itself, you can ignore this warning.";
+
     /// <summary>Makes the call's context current, and runs the filters around the code.</summary>
     /// <param name="services">The services of this call.</param>
     /// <param name="call">The call.</param>
@@ -14,6 +19,8 @@ internal static class FilteredCalls
     {
         call.Context.Enter();
         var filters = services.GetServices<IActorsFilter>();
+        if (call.Context.Count > 0 && !filters.Any()) services.GetRequiredService<SettingsWarnings>().Log(NoFilter);
+
         var outermost = filters.Reverse().Aggregate(code, (inner, filter) => () => RunAsync(filter, call, inner));
         await outermost().ConfigureAwait(false);
     }

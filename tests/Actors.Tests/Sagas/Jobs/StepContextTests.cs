@@ -26,6 +26,7 @@ public sealed class StepContextTests(JobHost host)
         await StopAsync(next!);
 
         Assert.Equal("acme", tenantOfNext);
+        Assert.DoesNotContain(host.Log.Entries, entry => entry.Text.Contains("AddActorsFilter", StringComparison.Ordinal));
 
         async Task EnqueueNextAsync(JobContext run, Tenant tenant, CancellationToken token)
             => next = await host.EnqueueAsync(new Letter(), (_, own, _) => Task.FromResult(tenantOfNext = own.Id));
