@@ -63,6 +63,18 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     /// <exception cref="ArgumentException">The name is invalid, or the context would have more than 8 values or 1,024 bytes.</exception>
     public static IDisposable Set(string name, string? value) => Current.With(name, value).EnterScope();
 
+    /// <summary>Empties <see cref="Current"/>, until the result is disposed or the calling async method ends.</summary>
+    /// <remarks>
+    /// Call it before you start what outlives the request and serves all tenants, such as a loop, a .NET timer, or the work in a shared
+    /// grain's <c>OnActivateAsync</c>. Otherwise that keeps the context of its first caller.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// using (ActorsContext.Leave()) _loop = Task.Run(() => RefreshAsync(stopping), stopping);
+    /// </code>
+    /// </example>
+    public static IDisposable Leave() => Empty.EnterScope();
+
     /// <inheritdoc/>
     public bool ContainsKey(string key) => _values.ContainsKey(key);
 

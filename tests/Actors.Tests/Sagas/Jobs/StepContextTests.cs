@@ -68,6 +68,27 @@ public sealed class StepContextTests(JobHost host)
     }
 
     [Fact]
+    public async Task A_loop_that_is_started_outside_of_the_context_has_none_and_its_starter_keeps_it()
+    {
+        using var tenant = ActorsContext.Set("tenant", "acme");
+        using var user = ActorsContext.Set("user", "ada");
+        var later = new TaskCompletionSource();
+        Task<JobHandle> loop;
+
+        using (ActorsContext.Leave()) loop = Task.Run(EnqueueLaterAsync, Cancel);
+        later.SetResult();
+
+        Assert.Empty((await StopAsync(await loop)).Context);
+        Assert.Equal(2, ActorsContext.Current.Count);
+
+        async Task<JobHandle> EnqueueLaterAsync()
+        {
+            await later.Task;
+            return await host.EnqueueAsync(new Letter(), (_, _, _) => Task.CompletedTask);
+        }
+    }
+
+    [Fact]
     public async Task A_purge_erases_the_context_and_leaves_a_job()
     {
         using var tenant = ActorsContext.Set("tenant", "leaving");
