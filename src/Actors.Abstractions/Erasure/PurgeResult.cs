@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Actors.Erasure;
 
 /// <summary>What a purge has done.</summary>
@@ -9,4 +11,24 @@ namespace Actors.Erasure;
 /// number of all records that still have the tag.
 /// </param>
 [GenerateSerializer, Immutable, Alias("Actors.Erasure.PurgeResult")]
-public sealed record PurgeResult([property: Id(0)] long Purged, [property: Id(1)] long Unfinished);
+public sealed record PurgeResult([property: Id(0)] long Purged, [property: Id(1)] long Unfinished)
+{
+    [Id(2)]
+    private readonly ImmutableArray<string> _notReached;
+
+    /// <summary>
+    /// After <c>StopAndPurgeAsync</c>, where data of the tenant can remain although <see cref="Unfinished"/> is 0. "entity/customer" is an
+    /// entity type that has entities, but had none with the tag. "outbox/Shop.ShopDb" is an outbox with failed messages of any tenant.
+    /// </summary>
+    public ImmutableArray<string> NotReached
+    {
+        get => _notReached.IsDefault ? [] : _notReached;
+        init => _notReached = value;
+    }
+
+    /// <summary>Compares the two numbers. <see cref="NotReached"/> depends on the data of other tenants too.</summary>
+    public bool Equals(PurgeResult? other) => other is not null && Purged == other.Purged && Unfinished == other.Unfinished;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Purged, Unfinished);
+}

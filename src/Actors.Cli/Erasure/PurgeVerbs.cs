@@ -34,7 +34,15 @@ internal static class PurgeVerbs
         new Verb("purge", "Stops and erases all schedules, jobs, sagas and entities with a tag.", "POST /tags/{TAG}/purge", Reason)
         {
             FindFailure = FindLeft,
+            FindWarnings = result => (result["notReached"] as JsonArray ?? []).Select(place => ExplainUnreached($"{place}")),
         });
+
+    private static string ExplainUnreached(string place) => place.Split('/', 2) switch
+    {
+        ["entity", var type] => $"No entity of the type '{type}' had the tag. If some belong to it, erase them with 'actors entity purge'.",
+        ["outbox", var name] => $"The outbox '{name}' has failed messages. Drop those that belong to the tag, or a retry starts its work.",
+        _ => $"The purge has not reached '{place}'.",
+    };
 
     private static string? FindLeft(JsonNode result) => result["unfinished"]?.GetValue<long>() is > 0 and { } left
         ? $"Records that still have the tag: {left}. Find the work with 'actors job list --tag' and 'actors saga list --tag', "

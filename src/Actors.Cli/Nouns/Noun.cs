@@ -46,6 +46,9 @@ internal sealed record Verb(string Name, string Description, string Request, par
     /// <summary>The member of the answer that has warnings. They are also written to standard error.</summary>
     internal string? Warnings { get; init; }
 
+    /// <summary>Words the warnings of an answer that has only the facts. They are written to standard error.</summary>
+    internal Func<JsonNode, IEnumerable<string>>? FindWarnings { get; init; }
+
     /// <summary>Changes an answer for people. JSON is printed as it was received.</summary>
     internal Func<JsonNode, JsonNode>? View { get; init; }
 

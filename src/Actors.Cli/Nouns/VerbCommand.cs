@@ -80,7 +80,10 @@ internal sealed partial class VerbCommand
         else printer.WriteRows([.. Members.Of(answer, _verb.Items).OfType<JsonArray>().SelectMany(items => items).OfType<JsonNode>()], _verb.Columns ?? _noun.Columns);
         var warnings = _verb.Warnings is { } member ? answer?[member] as JsonArray : null;
         foreach (var warning in warnings ?? []) Messages.Write($"Warning: {warning}");
-        if (answer is null || _verb.FindFailure?.Invoke(answer) is not { } failure) return ExitCodes.Done;
+        if (answer is null) return ExitCodes.Done;
+
+        foreach (var warning in _verb.FindWarnings?.Invoke(answer) ?? []) Messages.Write($"Warning: {warning}");
+        if (_verb.FindFailure?.Invoke(answer) is not { } failure) return ExitCodes.Done;
 
         Messages.Write(failure);
         return ExitCodes.Failed;

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Actors.Requests;
 using Actors.Sagas;
 using Microsoft.AspNetCore.Builder;
@@ -27,9 +28,12 @@ internal static class PurgeEndpoints
             .ProducesProblems(StoreChangeRefused);
     }
 
-    private static Task<Ok<PurgedBody>> PurgeTagAsync(
+    private static async Task<Ok<PurgedBody>> PurgeTagAsync(
         ActorsClient actors, string tag, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
-        => AnswerAsync(actors.StopAndPurgeAsync(tag, OptionsOf(key, body), cancellationToken));
+    {
+        var result = await actors.StopAndPurgeAsync(tag, OptionsOf(key, body), cancellationToken).ConfigureAwait(false);
+        return TypedResults.Ok(new PurgedBody(result.Purged, result.Unfinished, result.NotReached));
+    }
 
     private static Task<Ok<PurgedBody>> PurgeEntityAsync(
         ActorsClient actors, string type, string id, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
@@ -64,5 +68,12 @@ internal static class PurgeEndpoints
     /// <summary>The result of a purge, which has ended.</summary>
     /// <param name="Purged">The number of records that existed, such as sagas.</param>
     /// <param name="Unfinished">The number of records that match, but are left because a saga or a job has not ended.</param>
-    internal sealed record PurgedBody(long Purged, long Unfinished);
+    /// <param name="NotReached">
+    /// Only for a tag: where data can remain that is not counted. "entity/{type}" has entities, but had none with the tag.
+    /// "outbox/{name}" has failed messages.
+    /// </param>
+    internal sealed record PurgedBody(
+        long Purged,
+        long Unfinished,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? NotReached = null);
 }

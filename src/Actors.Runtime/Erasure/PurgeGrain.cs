@@ -164,7 +164,8 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task NextStageAsync(PurgeState state, TagProgress progress)
     {
-        var next = await new TagStages(WorkOf(progress), Key.Key).NextAsync(state, progress, SiloEnding);
+        var unreached = ActivatorUtilities.CreateInstance<UnreachedData>(ServiceProvider);
+        var next = await new TagStages(WorkOf(progress), unreached, Key.Key).NextAsync(state, progress, SiloEnding);
         await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
 
         // Until this write, the purge's own row has had the tag.
@@ -187,9 +188,11 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         var clearings = await NewBatch().EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
         var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString())
             .Order(StringComparer.Ordinal).ToList();
-        var result = new PurgeResult(
-            state.Result.Purged + clearings.Values.Count(clearing => clearing.Existed),
-            state.Result.Unfinished + clearings.Values.Count(clearing => clearing.IsUnfinished));
+        var result = state.Result with
+        {
+            Purged = state.Result.Purged + clearings.Values.Count(clearing => clearing.Existed),
+            Unfinished = state.Result.Unfinished + clearings.Values.Count(clearing => clearing.IsUnfinished),
+        };
         var audit = new RecordEvent(StoreEraser.CompletedType, new PurgeCompleted([.. cleared], state.Reason));
         var tags = clearings.Values.Select(clearing => clearing.ChildTag).OfType<string>();
         var children = (state.Children ?? []).AddRange(tags.Select(tag => new ChildPage(tag)));

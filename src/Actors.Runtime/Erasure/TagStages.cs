@@ -4,8 +4,9 @@ namespace Actors.Erasure;
 
 /// <summary>Takes the purge of a tag through its stages. Each method returns the next state of the purge, with what to erase.</summary>
 /// <param name="work">What has the tag.</param>
+/// <param name="unreached">What the tag does not reach.</param>
 /// <param name="purge">The key of the purge.</param>
-internal sealed class TagStages(TaggedWork work, string purge)
+internal sealed class TagStages(TaggedWork work, UnreachedData unreached, string purge)
 {
     internal Task<PurgeState> NextAsync(PurgeState state, TagProgress progress, CancellationToken cancellationToken)
         => progress.Stage switch
@@ -35,6 +36,12 @@ internal sealed class TagStages(TaggedWork work, string purge)
 
     private async Task<PurgeState> ChooseEntitiesAsync(PurgeState state, TagProgress progress, CancellationToken cancellationToken)
     {
+        if (progress.After is null)
+        {
+            var notReached = await unreached.FindAsync(progress.Tag, cancellationToken);
+            state = state with { Result = state.Result with { NotReached = notReached } };
+        }
+
         // The steps and undos of a saga that is left need the entities, and would create them again without their tag.
         if (await work.CountSagasAsync(cancellationToken) > 0) return Begin(state, TagStage.Count);
         return await ChooseAsync(state, work.ListEntities(progress.After, cancellationToken), then: TagStage.Count);

@@ -4,10 +4,13 @@ using Actors.Entities.Counters;
 using Actors.Entities.Documents;
 using Actors.Erasure;
 using Actors.Jobs;
+using Actors.Outboxes;
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Testing;
 using Actors.Tests.Cli;
+using Actors.Tests.Outboxes;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -45,6 +48,40 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
         await Actors.Sagas.Get<Reservation>("pivot-child").SignalAsync("confirm", new Order(), Cancel);
         Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
         Assert.Equal(new PurgeResult(Purged: 3, Unfinished: 0), await Actors.StopAndPurgeAsync("pivot", cancellationToken: Cancel));
+    }
+
+    [Fact]
+    public async Task The_result_names_the_entity_types_of_which_it_has_found_none()
+    {
+        await Actors.Entities.Get<Counter>("untagged").ExecuteAsync(new Counter.Add(1), null, Cancel);
+        await PutDocumentAsync("untagged");
+        await PutDocumentAsync("another-tenant");
+        var options = new PurgeOptions { RequestId = "once" };
+
+        var result = await Actors.StopAndPurgeAsync("untagged", options, Cancel);
+
+        Assert.Equal(new PurgeResult(Purged: 1, Unfinished: 0), result);
+        Assert.Equal(["entity/counter"], result.NotReached);
+        Assert.Equal(["entity/counter"], (await Actors.StopAndPurgeAsync("untagged", options, Cancel)).NotReached);
+
+        using var response = await node.Host.Http.PostAsync("/v1/tags/untagged/purge", content: null, Cancel);
+        var body = JsonElement.Parse(await response.Content.ReadAsStringAsync(Cancel));
+        Assert.Equal("""["entity/counter","entity/document"]""", body.GetProperty("notReached").GetRawText());
+    }
+
+    [Fact]
+    public async Task The_result_names_an_outbox_with_failed_messages()
+    {
+        var process = new FakeProcess(new FailedMessage(Guid.NewGuid(), "saga/export/1", "", Attempts: 1, "unavailable", Detail: null));
+        var reference = node.Host.Grains.CreateObjectReference<IOutboxProcess>(process);
+        var outboxes = node.Host.Grains.GetRecordGrain<IOutboxGrain>(OutboxRules.GrainType, OutboxRules.GrainKey);
+        await outboxes.ReportAsync(new OutboxReport("Shop.Db", process.Failed), reference, Cancel);
+
+        var result = await Actors.StopAndPurgeAsync("has-messages", cancellationToken: Cancel);
+        process.Clear();
+        await outboxes.ReportAsync(new OutboxReport("Shop.Db", process.Failed), reference, Cancel);
+
+        Assert.Contains("outbox/Shop.Db", result.NotReached);
     }
 
     [Fact]
@@ -99,6 +136,7 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
         var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors tag purge tenant:command --reason Left; echo \"exit $?\"");
 
         Assert.Contains("Records that still have the tag: 2.", output, StringComparison.Ordinal);
+        Assert.Contains("Warning: No entity of the type 'counter' had the tag.", output, StringComparison.Ordinal);
         Assert.Contains("exit 1", output, StringComparison.Ordinal);
     }
 
