@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Commands;
+using Actors.Jobs;
 
 namespace Actors.Entities;
 
@@ -33,7 +34,7 @@ public abstract record HandlerResult
     /// <summary>The timers that are set or cancelled with the change, in order. A result without a change cannot have any.</summary>
     public ImmutableArray<HandlerTimer> Timers { get; init; } = [];
 
-    /// <summary>The commands and signals that are sent and the sagas that are started after the change, in order.</summary>
+    /// <summary>The commands and signals that are sent, and the sagas and jobs that are started, after the change. In order.</summary>
     public ImmutableArray<HandlerSend> Sends { get; init; } = [];
 
     /// <summary>Converts a refusal to a result, so that handlers without a reply can return it.</summary>
@@ -128,6 +129,17 @@ public sealed record HandlerResult<TReply> : HandlerResult
     {
         ArgumentNullException.ThrowIfNull(input);
         return With(new HandlerSend(typeof(TSaga), id, input));
+    }
+
+    /// <summary>Enqueues a job. That is stored with the change, and is retried until the job exists.</summary>
+    /// <param name="input">The job's input.</param>
+    /// <param name="options">
+    /// The job's id, time and at most 15 tags. If another job has the id, the send fails, even if the input is the same.
+    /// </param>
+    public HandlerResult<TReply> Enqueue(object input, JobOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        return With(new HandlerSend(input.GetType(), options?.Id ?? JobRequest.NewId(), input) { Job = options ?? new JobOptions() });
     }
 
     /// <summary>
@@ -230,10 +242,10 @@ public sealed record HandlerTimer(string Name)
     public DateTimeOffset? At { get; init; }
 }
 
-/// <summary>A command or a signal that is sent, or a saga that is started, after the change.</summary>
-/// <param name="Target">The class of the entity or the saga.</param>
-/// <param name="Id">The id of the entity or the saga.</param>
-/// <param name="Message">The command, the saga's input, or the signal's payload.</param>
+/// <summary>A command or a signal that is sent, a saga that is started, or a job that is enqueued, after the change.</summary>
+/// <param name="Target">The class of the entity or the saga, or the type of the job's input.</param>
+/// <param name="Id">The id of the entity, the saga or the job.</param>
+/// <param name="Message">The command, the input of the saga or the job, or the signal's payload.</param>
 public sealed record HandlerSend(Type Target, string Id, object Message)
 {
     /// <summary>The name of the signal; null for a command or a start.</summary>
@@ -241,6 +253,9 @@ public sealed record HandlerSend(Type Target, string Id, object Message)
 
     /// <summary>The saga's definition if the handler has named it. <see cref="Target"/> is then <see cref="object"/>.</summary>
     public string? Definition { get; init; }
+
+    /// <summary>The options of a job; null for other sends.</summary>
+    public JobOptions? Job { get; init; }
 }
 
 /// <summary>Why a handler refused a command. A refusal changes nothing unless it is <see cref="Recording{TState}"/> a state.</summary>

@@ -41,7 +41,7 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
     internal static (JobRequest Request, Refusal? Refusal) Read(string name, string input, JobOptions? options, DateTimeOffset now)
     {
         options ??= new JobOptions();
-        var request = new JobRequest(name, options.Id ?? Guid.CreateVersion7().ToString("N"), input, DueAt: null, [.. options.Tags ?? []]);
+        var request = new JobRequest(name, options.Id ?? NewId(), input, DueAt: null, [.. options.Tags ?? []]);
         var refusal = Names.ValidateType("job name", name)
             ?? Names.Validate("job id", request.Id)
             ?? SagaRules.ValidateTags(request.Tags)
@@ -49,6 +49,9 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
             ?? ValidateTime(options, now);
         return refusal is null ? (request with { DueAt = options.At ?? now + options.Delay }, null) : (request, refusal);
     }
+
+    /// <summary>Returns the id of a job whose caller has named none.</summary>
+    internal static string NewId() => Guid.CreateVersion7().ToString("N");
 
     /// <summary>Refuses a type that cannot be the input of a job, such as the job's own class.</summary>
     internal static Refusal? ValidateInputType(Type type)

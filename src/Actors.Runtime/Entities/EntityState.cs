@@ -18,19 +18,20 @@ internal sealed record EntityState
     {
         Facets = EntityMachine.Facets,
         ReservedBytes = entity => entity.TimersAndSends.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes,
-        LatestFormat = 5,
+        LatestFormat = 6,
         NeedsEnvelope = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
         Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
         FindBreach = EntityInvariants.FindBreach,
     };
 
     /// <summary>
-    /// Keeps release 0.3.0 from dropping the sends, 0.4.0 from taking a signal for a start, and 0.5.0 from dropping a context. It must be
-    /// the first member of the row.
+    /// Keeps release 0.3.0 from dropping the sends, 0.4.0 from taking a signal for a start, 0.5.0 from dropping a context, and 0.6.0
+    /// from running a delayed job at once. It must be the first member of the row.
     /// </summary>
     [JsonPropertyOrder(-1)]
     public int? Format => Sends switch
     {
+        _ when Sends?.Exists(send => send.Job is not null) is true => 6,
         _ when Timers?.Exists(HasContext) is true => 5,
         null => null,
         _ when Sends.Exists(HasContext) => 5,

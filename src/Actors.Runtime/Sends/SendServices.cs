@@ -7,7 +7,7 @@ namespace Actors.Sends;
 
 internal static class SendServices
 {
-    /// <summary>Lets the handlers of entities send commands and signals, and start sagas.</summary>
+    /// <summary>Lets the handlers of entities send commands and signals, start sagas, and enqueue jobs.</summary>
     internal static void AddSends(this IServiceCollection services)
     {
         services.TryAddSingleton<ISendTargets, SendTargets>();

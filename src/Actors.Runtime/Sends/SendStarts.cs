@@ -12,12 +12,27 @@ internal static class SendStarts
     /// <summary>The sender and the saga can be in databases whose clocks differ.</summary>
     private static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
-    internal static Refusal IdTaken { get; } = new(
-        ActorsErrorCode.PreconditionFailed,
-        "Another start has created a saga with this id, so this send has started nothing. Cancel it, and give each saga its own id.")
+    internal static StartSaga StartOf(string sender, StoredSend send)
     {
-        Reason = StoredSend.IdTaken,
-    };
+        var start = new StartSaga { Input = send.Body, Tags = [TagOf(sender, send)] };
+        if (send.Job is not { } job) return start;
+        return start with { Tags = [.. start.Tags, .. job.Tags], DueAt = job.DueAt, IsJob = true, IsTyped = true };
+    }
+
+    /// <summary>Leaves room for the tag of the send.</summary>
+    internal static Refusal? ValidateTags(SentJob job)
+    {
+        if (job.Tags.Length < SagaRules.TagsMax) return null;
+        return new Refusal(ActorsErrorCode.InvalidRequest, $"The job has {job.Tags.Length} tags. Use at most {SagaRules.TagsMax - 1}.");
+    }
+
+    internal static Refusal RefuseTaken(StoredSend send)
+    {
+        var noun = send.Job is null ? "saga" : "job";
+        var detail = $"Another start has created a {noun} with this id, so this send has started nothing. "
+            + $"Cancel it, and give each {noun} its own id.";
+        return new Refusal(ActorsErrorCode.PreconditionFailed, detail) { Reason = StoredSend.IdTaken };
+    }
 
     /// <summary>The same in all attempts. Anyone can compute it, so it must not become part of the saga's request ids.</summary>
     internal static string TagOf(string sender, StoredSend send)

@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
@@ -8,11 +9,12 @@ using Actors.Storage;
 
 namespace Actors.Sends;
 
-/// <summary>Carries the sends of handlers to entities and sagas. Every call can be repeated.</summary>
+/// <summary>Carries the sends of handlers to entities, sagas and jobs. Every call can be repeated.</summary>
 internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands, SagaRegistry sagas, ILocalTargets local) : ISendTargets
 {
     public (string Kind, string Command) AddressOf(HandlerSend send) => send switch
     {
+        { Job: not null } => (SagaKeys.Kind(JobAttribute.NameOf(send.Target)), "enqueue"),
         { Signal: { } signal } => (SagaKeys.Kind(send.Definition ?? SagaDefinition.NameOf(send.Target)), StoredSend.SignalPrefix + signal),
         _ when send.Target.IsAssignableTo(typeof(SagaDefinition)) => (SagaKeys.Kind(SagaDefinition.NameOf(send.Target)), "start"),
         _ => (TargetAttribute.KindOf(send.Target), WireNames.Of(send.Message.GetType())),
@@ -22,6 +24,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     {
         if (DefinitionOf(send) is { } definition)
         {
+            if (send.Job is { } job) return SendStarts.ValidateTags(job) ?? local.CheckJob(definition, send.Key, send.Body);
             return send.Signal is { } signal
                 ? CheckSignal(definition, signal, send.Body)
                 : local.CheckStart(definition, send.Key, send.Body);
@@ -83,11 +86,11 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     /// <summary>Returns null if this send has started the saga, now or earlier.</summary>
     private async Task<CommandOutcome.Refused?> StartAsync(string sender, StoredSend send, CancellationToken cancellationToken)
     {
-        var saga = SagaOf(send);
-        var reply = await saga.StartAsync(new StartSaga { Input = send.Body, Tags = [SendStarts.TagOf(sender, send)] }, cancellationToken);
+        var reply = await SagaOf(send).StartAsync(SendStarts.StartOf(sender, send), cancellationToken);
         if (reply is SagaReply.Refused refused) return CommandOutcome.Of(refused.Refusal);
 
-        return SendStarts.HasStarted(sender, send, ((SagaReply.Done)reply).Saga) ? null : CommandOutcome.Of(SendStarts.IdTaken);
+        if (SendStarts.HasStarted(sender, send, ((SagaReply.Done)reply).Saga)) return null;
+        return CommandOutcome.Of(SendStarts.RefuseTaken(send));
     }
 
     /// <summary>Returns null if the command was applied.</summary>

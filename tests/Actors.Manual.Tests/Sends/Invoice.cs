@@ -1,11 +1,12 @@
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Sagas;
 
 namespace Actors.Manual.Tests.Sends;
 
 [Entity("invoice")]
-public sealed class Invoice : Entity<InvoiceState>, IHandle<Issue>
+public sealed class Invoice : Entity<InvoiceState>, IHandle<Issue>, IHandle<Remind>
 {
     public HandlerResult Handle(Issue command)
     {
@@ -14,7 +15,14 @@ public sealed class Invoice : Entity<InvoiceState>, IHandle<Issue>
             .Send<Ledger>(command.Customer, new Book(command.Cents))
             .Start<Collect>(Id, new CollectInput(command.Customer, command.Cents));
     }
+
+    public HandlerResult Handle(Remind command)
+        => Update(State).Enqueue(new Reminder(Id), new JobOptions { Delay = TimeSpan.FromDays(14) });
 }
+
+public sealed record Remind : ICommand<Invoice>;
+
+public sealed record Reminder(string Invoice);
 
 public sealed record Issue(string Customer, long Cents) : ICommand<Invoice>;
 

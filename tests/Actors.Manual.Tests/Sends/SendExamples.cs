@@ -41,5 +41,12 @@ public sealed class SendExamples
     }
 
     [Fact]
+    public void A_handlers_result_has_its_jobs()
+    {
+        HandlerSend job = new Invoice { Context = new("i-1") }.Handle(new Remind()).Sends[0];
+        Assert.Equal((new Reminder("i-1"), TimeSpan.FromDays(14)), (job.Message, job.Job?.Delay));
+    }
+
+    [Fact]
     public void A_schedule_can_send_a_command_without_a_reply() => Assert.Equal("book", ScheduleTarget.Send("ada", new Book(1)).Command);
 }

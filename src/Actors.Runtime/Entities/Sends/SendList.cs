@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using Actors.Contracts;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 
@@ -54,16 +55,19 @@ internal static class SendList
                 Kind = kind,
                 Key = send.Id,
                 Command = command,
-                Body = BodyOf(send),
+                Body = send.Job is null ? BodyOf(send) : "",
                 Chain = chain,
                 Metadata = request.Metadata,
                 DueAt = now.Utc,
                 MadeAt = now.Lag > TimeSpan.Zero ? now.Latest : null,
                 TriedSince = now.Utc,
             };
-            if ((Names.Validate("id", send.Id) ?? targets.Check(stored)) is { } wrong)
+            Refusal? wrongJob = null;
+            if (send.Job is not null) (stored, wrongJob) = ReadJob(stored, send, now);
+            if ((wrongJob ?? Names.Validate("id", send.Id) ?? targets.Check(stored)) is { } wrong)
             {
-                return (null, wrong with { Detail = $"The handler cannot send to '{kind}', so nothing was changed. {wrong.Detail}" });
+                var action = send.Job is null ? $"send to '{kind}'" : $"enqueue a {send.Target.Name}";
+                return (null, wrong with { Detail = $"The handler cannot {action}, so nothing was changed. {wrong.Detail}" });
             }
 
             next.Add(stored);
@@ -117,6 +121,13 @@ internal static class SendList
     {
         var blocked = (sends ?? []).Where(send => send.Failure is not null).Select(send => send.Target).ToHashSet();
         return [.. (sends ?? []).Where(send => !blocked.Contains(send.Target))];
+    }
+
+    /// <summary>Gives a send the input and the options of its job, with the checks of every other way to enqueue.</summary>
+    private static (StoredSend Send, Refusal? Refusal) ReadJob(StoredSend stored, HandlerSend send, Moment now)
+    {
+        var (job, refusal) = JobRequest.Read(send.Message, send.Job! with { Id = send.Id }, now.Latest);
+        return (stored with { Body = job.Input, Job = new SentJob(job.DueAt, job.Tags) }, refusal);
     }
 
     private static string BodyOf(HandlerSend send)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Feed;
 
@@ -32,6 +33,9 @@ internal sealed record StoredSend : StoredTimer
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRetried { get; init; }
 
+    /// <summary>How the job is enqueued; null for other sends.</summary>
+    public SentJob? Job { get; init; }
+
     internal string Target => $"{Kind}/{Key}";
 
     /// <summary>The name of the signal; null for a command or a start.</summary>
@@ -41,3 +45,8 @@ internal sealed record StoredSend : StoredTimer
 
     internal override TimerDescription Describe() => base.Describe() with { Target = Target };
 }
+
+/// <summary>The options of a job that a handler has enqueued.</summary>
+/// <param name="DueAt">When the job is due; null for at once. A delay counts from the handler's change, and not from the delivery.</param>
+/// <param name="Tags">The handler's tags for the job.</param>
+internal sealed record SentJob(DateTimeOffset? DueAt, ImmutableArray<string> Tags);

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Actors.Commands;
+using Actors.Entities;
 using Actors.Feed;
 using Actors.Jobs;
 using Actors.Tests.EntityFramework;
@@ -20,6 +22,7 @@ internal sealed class Jobs : Feature
             .Hold(x => $"export-{x.Context["tenant"]}")
             .RateLimit("exports", perSecond: 5)
             .Retry(attempts: 3, TimeSpan.FromSeconds(10)));
+        actors.AddEntity<Clerk>();
         actors.Services.AddSingleton(_runs).AddScoped<Tenant>().AddActorsFilter<TenantFilter>();
     }
 
@@ -34,7 +37,8 @@ internal sealed class Jobs : Feature
             _open.Add(job);
             if (rest % 4 == 0) World.Host.LoseReply(job.Id);
             var options = new JobOptions { Id = job.Id, Delay = delay > TimeSpan.Zero ? delay : null };
-            if (rest % 2 == 0) await Client.Jobs.EnqueueAsync(new Statement(), options);
+            if (rest % 5 == 0) await Client.Entities.Get<Clerk>("clerk").ExecuteAsync(new OrderStatement(job.Id, options.Delay));
+            else if (rest % 2 == 0) await Client.Jobs.EnqueueAsync(new Statement(), options);
             else await SaveAsync(books => books.Enqueue(new Statement(), options));
         }
     }
@@ -55,6 +59,8 @@ internal sealed class Jobs : Feature
 
     internal override async Task<bool> RepairAsync()
     {
+        if (await Client.Entities.ListTimersAsync("clerk", "clerk") is { Count: > 0 }) return true;
+
         var isUnderWay = false;
         foreach (var handle in _open.Select(job => Client.Jobs.Get<Statement>(job.Id)))
         {
@@ -98,6 +104,17 @@ internal sealed class Jobs : Feature
     }
 
     internal sealed record Statement;
+
+    internal sealed record ClerkState;
+
+    internal sealed record OrderStatement(string Id, TimeSpan? Delay) : ICommand<Clerk>;
+
+    [Entity("clerk")]
+    internal sealed class Clerk : Entity<ClerkState>, IHandle<OrderStatement>
+    {
+        public HandlerResult Handle(OrderStatement command)
+            => Update(State).Enqueue(new Statement(), new JobOptions { Id = command.Id, Delay = command.Delay });
+    }
 
     internal sealed record Run(string Id, string Key, string? Tenant, DateTimeOffset At, bool Overlaps, bool HasReturned);
 
