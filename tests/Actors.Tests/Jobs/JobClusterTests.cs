@@ -6,6 +6,8 @@ using Actors.Schedules;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orleans.Metadata;
+using Orleans.Placement;
 using Orleans.Runtime.Placement;
 using Orleans.TestingHost;
 using static Actors.Tests.Jobs.Errands;
@@ -31,6 +33,16 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
 
         Assert.All(ids, id => Assert.NotEqual(Web.SiloAddress, Errands.SiloOf(id)));
         Assert.DoesNotContain(silos.Log.Entries, entry => entry.Text.Contains("'mail", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Neither_the_rebalancer_nor_the_repartitioner_may_move_a_job()
+    {
+        var manifest = Web.ServiceProvider.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest;
+
+        var properties = manifest.Grains[GrainType.Create(GrainTypes.Saga)].Properties;
+
+        Assert.Equal(ImmovableKind.Any, Enum.Parse<ImmovableKind>(properties[WellKnownGrainTypeProperties.Immovable]));
     }
 
     [Fact]

@@ -11,12 +11,14 @@ using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
+using Orleans.Placement;
 using Orleans.Runtime.Placement;
 
 namespace Actors.Sagas;
 
 /// <summary>Owns one saga: answers its callers, and executes its steps through a <see cref="SagaDriver"/>.</summary>
-[Reentrant, GrainType(GrainTypes.Saga)]
+/// <remarks>Orleans must not migrate it to balance the load: that would cancel a running job or step, and run it again.</remarks>
+[Reentrant, Immovable, GrainType(GrainTypes.Saga)]
 internal sealed class SagaGrain(
     SagaRegistry registry,
     SagaCatalog catalog,
