@@ -66,6 +66,7 @@ public static class ActorsClientServiceCollectionExtensions
         calls.Stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
         var lifetime = provider.GetService<OrleansLifetime>();
         calls.Lifetime = () => lifetime;
+        calls.GrainContexts = provider.GetService<IGrainContextAccessor>();
         calls.Logger = provider.GetService<ILogger<ActorsClient>>() ?? calls.Logger;
         return calls;
     }

@@ -19,6 +19,10 @@ public abstract record SagaReply
         /// </summary>
         [Id(2)]
         internal bool? HasOtherContext { get; init; }
+
+        /// <summary>Why a wait has ended early: a step's call of the <see cref="WaitingGrain"/> has timed out. Otherwise null.</summary>
+        [Id(3)]
+        internal Refusal? Deadlock { get; init; }
     }
 
     /// <summary>The request was refused. Nothing was changed.</summary>

@@ -24,10 +24,31 @@ public sealed class JobHandle
         => AsJobAsync(Saga.DescribeAsync(cancellationToken));
 
     /// <summary>Waits until the job has succeeded, has failed or was cancelled. It also waits for a job that does not exist yet.</summary>
+    /// <exception cref="ActorsException">
+    /// <see cref="ActorsErrorCode.Deadlock"/>: the caller is a grain, and the job's call of that grain has timed out. The job goes on.
+    /// </exception>
     public async Task<JobDescription> WaitAsync(CancellationToken cancellationToken = default)
-        => await ObserveAsync(cancellationToken)
-            .FirstAsync(job => job.IsFinal || job.Status == JobStatus.Failed, cancellationToken)
-            .ConfigureAwait(false);
+    {
+        if (Saga.FindWaitingGrain() is not { } grain) return await ObserveStopAsync(cancellationToken).ConfigureAwait(false);
+
+        // The observers of a process share their calls, so the grain needs a call of its own to say that it waits.
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var stop = ObserveStopAsync(over.Token);
+        var search = FindDeadlockAsync(grain, over.Token);
+        try
+        {
+            await Task.WhenAny(stop, search).ConfigureAwait(false);
+
+            // A search that has failed decides nothing. If its fault lasts, the observer throws it.
+            if (search is { IsCompletedSuccessfully: true, Result: { } deadlock }) throw new ActorsException(deadlock);
+            return await stop.ConfigureAwait(false);
+        }
+        finally
+        {
+            await over.CancelAsync().ConfigureAwait(false);
+            await Task.WhenAll((Task)stop, search).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     /// <summary>
     /// Returns the job now, and after each change of its status, attempts or progress, until it has succeeded or was cancelled. It waits
@@ -68,6 +89,19 @@ public sealed class JobHandle
     {
         await DescribeAsync(cancellationToken).ConfigureAwait(false);
         return await AsJobAsync(action()).ConfigureAwait(false);
+    }
+
+    private async Task<JobDescription> ObserveStopAsync(CancellationToken cancellationToken)
+        => await ObserveAsync(cancellationToken)
+            .FirstAsync(job => job.IsFinal || job.Status == JobStatus.Failed, cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>Returns null if the job ends without a deadlock.</summary>
+    private async Task<Refusal?> FindDeadlockAsync(GrainId grain, CancellationToken cancellationToken)
+    {
+        // Only an observer waits for a job that does not exist yet.
+        await ObserveAsync(cancellationToken).FirstAsync(cancellationToken).ConfigureAwait(false);
+        return (await Saga.AwaitEndOrDeadlockAsync(grain, cancellationToken).ConfigureAwait(false)).Deadlock;
     }
 
     private async Task<JobDescription> AsJobAsync(Task<SagaDescription> call)

@@ -43,25 +43,28 @@ public sealed class SagaHandle
     /// </summary>
     /// <returns>The completed saga. <see cref="SagaDescription.Result"/> has the replies of its steps.</returns>
     /// <exception cref="SagaFailedException">The saga was compensated or terminated.</exception>
+    /// <exception cref="ActorsException">
+    /// <see cref="ActorsErrorCode.Deadlock"/>: the caller is a grain, and a step's call of that grain has timed out. The saga goes on.
+    /// </exception>
     public async Task<SagaDescription> ResultAsync(CancellationToken cancellationToken = default)
     {
-        SagaDescription saga;
-        do
-        {
-            saga = await WaitAsync(Slice, cancellationToken).ConfigureAwait(false);
-        }
-        while (!saga.IsFinal);
+        var done = await AwaitEndOrDeadlockAsync(FindWaitingGrain(), cancellationToken).ConfigureAwait(false);
+        if (done.Deadlock is { } deadlock) throw new ActorsException(deadlock);
+
+        var saga = done.Saga;
         return saga.Status == SagaStatus.Completed ? saga : throw new SagaFailedException(saga);
     }
 
     /// <summary>Returns the saga when it has ended, or after <paramref name="wait"/>.</summary>
     public async Task<SagaDescription> WaitAsync(TimeSpan wait, CancellationToken cancellationToken = default)
     {
+        // This wait ends by itself, so it does not throw for a deadlock. The saga's error still explains it.
+        if (FindWaitingGrain() is { } grain) WaitingGrain.Enter(grain);
         var started = _time.GetTimestamp();
         while (true)
         {
             var slice = GrainCalls.NextSlice(wait - _time.GetElapsedTime(started), Slice);
-            var saga = Accept(await _calls.ReadAsync(attempt => Grain.AwaitAsync(slice, attempt), cancellationToken, slice).ConfigureAwait(false)).Saga;
+            var saga = (await AwaitAsync(slice, cancellationToken).ConfigureAwait(false)).Saga;
             if (saga.IsFinal || slice == TimeSpan.Zero) return saga;
         }
     }
@@ -179,6 +182,20 @@ public sealed class SagaHandle
             ActorsErrorCode.NotFound, $"The saga '{Definition}/{Id}' does not exist, or the service does not have the definition that it was started with."));
     }
 
+    /// <summary>Call it before the first await, after which the code no longer runs in the caller's grain.</summary>
+    internal GrainId? FindWaitingGrain() => WaitingGrain.Of(_calls.GrainContexts?.GrainContext);
+
+    /// <summary>Returns when the saga has ended, or its reply has a <see cref="SagaReply.Done.Deadlock"/>.</summary>
+    internal async Task<SagaReply.Done> AwaitEndOrDeadlockAsync(GrainId? waitingGrain, CancellationToken cancellationToken)
+    {
+        if (waitingGrain is { } grain) WaitingGrain.Enter(grain);
+        while (true)
+        {
+            var done = await AwaitAsync(Slice, cancellationToken).ConfigureAwait(false);
+            if (done.Saga.IsFinal || done.Deadlock is not null) return done;
+        }
+    }
+
     internal Observer<SagaDescription> Observe(long? seenVersion) => _observers.Join(new ObservedSaga(_calls, Definition, Id), seenVersion);
 
     /// <summary>
@@ -194,6 +211,9 @@ public sealed class SagaHandle
         HandlerName.EnterAsCaller();
         return Accept(await _calls.InvokeAsync(attempt => call(Grain, attempt), repeatable: true, cancellationToken).ConfigureAwait(false));
     }
+
+    private async Task<SagaReply.Done> AwaitAsync(TimeSpan slice, CancellationToken cancellationToken)
+        => Accept(await _calls.ReadAsync(attempt => Grain.AwaitAsync(slice, attempt), cancellationToken, slice).ConfigureAwait(false));
 
     private static SagaReply.Done Accept(SagaReply reply)
         => reply is SagaReply.Refused refused ? throw new ActorsException(refused.Refusal) : (SagaReply.Done)reply;

@@ -26,6 +26,7 @@ internal static class SagaServices
         services.TryAddSingleton<SagaLimits>();
         services.TryAddSingleton<SagaParticipants>();
         services.TryAddSingleton<SagaTransport>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IOutgoingGrainCallFilter, GrainDeadlocks.CallFilter>());
         services.AddSingleton<IWarmedFeature, SagaWarmUp>();
         services.AddHostedService<SagaStatusMonitor>();
         services.TryAddSingleton<SagaBuilds>();

@@ -72,6 +72,8 @@ internal sealed class SagaGrain(
 
     private DutyRunner Duties => _duties ?? throw RecordFaults.NoMemory();
 
+    private GrainDeadlocks Deadlocks => field ??= new GrainDeadlocks();
+
     private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
@@ -90,6 +92,7 @@ internal sealed class SagaGrain(
             OnLateException = log.ThrewLate,
             OnFieldsLeftOut = log.FieldsLeftOut,
             OnOldKey = log.OldKey,
+            ResolveDeadlock = () => Deadlocks.Resolve(),
             Turn = Committer.Turn,
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
@@ -177,9 +180,16 @@ internal sealed class SagaGrain(
 
     public async Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken)
     {
-        if (!IsOver) await WatchAsync(Driver.Ended, wait < WaitMax ? wait : WaitMax, cancellationToken);
+        using var waiter = WaitingGrain.Current is { } grain ? Deadlocks.BeginWait(grain) : null;
+        if (!IsOver)
+        {
+            var awaited = waiter is null ? Driver.Ended : Task.WhenAny(Driver.Ended, waiter.Released);
+            await WatchAsync(awaited, wait < WaitMax ? wait : WaitMax, cancellationToken);
+        }
+
         RetireIfSpent();
-        return await DescribeAsync(withCalls: false, cancellationToken);
+        var reply = await DescribeAsync(withCalls: false, cancellationToken);
+        return reply is SagaReply.Done { Saga.IsFinal: false } done ? done with { Deadlock = waiter?.Report() } : reply;
     }
 
     public async Task<SagaReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
@@ -257,6 +267,7 @@ internal sealed class SagaGrain(
         _calls++;
         KeepAwake(AwakeInCall);
         using var method = command.Kind == SagaCommand.MethodKind ? inProgress.Enter(Key, Committer.Saga?.Tags ?? []) : null;
+        if (method is not null) Deadlocks.WatchCalls();
         try
         {
             return await transport.SendAsync(Key, command, call, cancellationToken);

@@ -31,6 +31,9 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <summary>Gets the name of a request in doubt that is repeated, although its target may have forgotten its key.</summary>
     internal Action<string> OnOldKey { get; init; } = static _ => { };
 
+    /// <summary>Returns the error of a method that has timed out because it calls a grain that waits for the saga, or null.</summary>
+    internal Func<StepMethodException?> ResolveDeadlock { get; init; } = static () => null;
+
     internal static CommandReply HeldBack(string detail)
         => new CommandReply.Refused(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack });
 
@@ -100,8 +103,17 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     {
         var abandoned = limits!.Abandoned;
         var givenUp = step.IsForward ? round.GivenUp : null;
-        if (step.Attempt.Undo) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
-        if (await abandoned.JoinAsync(step.RequestId, timeout, stopping) is { } late) return late;
+        try
+        {
+            if (step.Attempt.Undo) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
+            if (await abandoned.JoinAsync(step.RequestId, timeout, stopping) is { } late) return late;
+        }
+        catch (StepMethodException)
+        {
+            if (ResolveDeadlock() is { } deadlock) throw deadlock;
+            throw;
+        }
+
         if (givenUp is { IsCompleted: true }) return Cancelled();
         return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), permit, stopping);
     }
@@ -138,8 +150,11 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         }
         catch (TimeoutException)
         {
+            // Before the cancellation, which can end the method's calls.
+            var deadlock = command.Kind == SagaCommand.MethodKind ? ResolveDeadlock() : null;
             Abandon();
             await abandoned.CancelAsync();
+            if (deadlock is not null) throw deadlock;
             throw;
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
