@@ -47,12 +47,17 @@ public sealed record QueryEntities
 /// <param name="Items">The entities. There can be fewer than requested although more pages follow.</param>
 /// <param name="NextCursor">The cursor of the next page, or null if this is the last one.</param>
 /// <param name="Unreadable">The ids of up to 20 entities whose state cannot be read, so that it is unknown whether they match.</param>
-public sealed record QueryPage<T>(ImmutableArray<T> Items, string? NextCursor, ImmutableArray<string> Unreadable);
+[GenerateSerializer, Alias("Actors.Entities.QueryPage`1")]
+public sealed record QueryPage<T>(
+    [property: Id(0)] ImmutableArray<T> Items,
+    [property: Id(1)] string? NextCursor,
+    [property: Id(2)] ImmutableArray<string> Unreadable);
 
 /// <summary>The number of entities that match a query.</summary>
 /// <param name="Count">The number.</param>
 /// <param name="Unreadable">The ids of up to 20 entities whose state cannot be read, so that it is unknown whether they match.</param>
-public sealed record QueryCount(long Count, ImmutableArray<string> Unreadable);
+[GenerateSerializer, Immutable, Alias("Actors.Entities.QueryCount")]
+public sealed record QueryCount([property: Id(0)] long Count, [property: Id(1)] ImmutableArray<string> Unreadable);
 
 /// <summary>An index of an entity type.</summary>
 /// <param name="Members">Its members, as they are named in JSON.</param>

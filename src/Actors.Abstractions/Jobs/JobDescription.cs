@@ -4,54 +4,70 @@ using Actors.Sagas;
 namespace Actors.Jobs;
 
 /// <summary>A job with its status.</summary>
+[GenerateSerializer, Immutable, Alias("Actors.Jobs.JobDescription")]
 public sealed record JobDescription
 {
     /// <summary>The name of the job's input in kebab case, or that in its <see cref="JobAttribute"/>.</summary>
+    [Id(0)]
     public required string Name { get; init; }
 
     /// <summary>The job's id, unique among the jobs with its name.</summary>
+    [Id(1)]
     public required string Id { get; init; }
 
     /// <summary>The status.</summary>
+    [Id(2)]
     public required JobStatus Status { get; init; }
 
     /// <summary>The input as JSON text; empty in a list.</summary>
+    [Id(3)]
     public required string Input { get; init; }
 
     /// <summary>The context of the request that enqueued the job.</summary>
+    [Id(4)]
     public ActorsContext Context { get; init; } = ActorsContext.Empty;
 
     /// <summary>The tags that the job was enqueued with.</summary>
+    [Id(5)]
     public ImmutableArray<string> Tags { get; init; } = [];
 
     /// <summary>When the job reached the cluster, by the database's clock.</summary>
+    [Id(6)]
     public required DateTimeOffset EnqueuedAt { get; init; }
 
     /// <summary>When the job was or is due for its first attempt.</summary>
+    [Id(7)]
     public required DateTimeOffset DueAt { get; init; }
 
     /// <summary>When the job last failed for good, was retried by an operator, or ended. Otherwise when it was enqueued.</summary>
+    [Id(8)]
     public required DateTimeOffset UpdatedAt { get; init; }
 
     /// <summary>How many attempts have failed since the job was enqueued or retried. 0 once it has ended.</summary>
+    [Id(9)]
     public int Attempts { get; init; }
 
     /// <summary>When the job is tried next; null if it waits for no time, or only for a few seconds.</summary>
+    [Id(10)]
     public DateTimeOffset? NextAttemptAt { get; init; }
 
     /// <summary>Why the job is retried, has failed, was cancelled, or is held back; otherwise null.</summary>
+    [Id(11)]
     public JobError? Error { get; init; }
 
     /// <summary>What the job has last reported; null if it has not.</summary>
+    [Id(12)]
     public JobProgress? Progress { get; init; }
 
     /// <summary>Whether a purge has erased the job's input, context, error and tags.</summary>
+    [Id(13)]
     public bool IsPurged { get; init; }
 
     /// <summary>Whether the job has succeeded or was cancelled. A job that has failed can still be retried.</summary>
     public bool IsFinal => Status is JobStatus.Succeeded or JobStatus.Cancelled;
 
     /// <summary>The version of the job's saga, which an action can name as its condition.</summary>
+    [Id(14)]
     internal long Version { get; init; }
 
     /// <summary>Returns null if the saga is no job.</summary>
@@ -103,7 +119,8 @@ public enum JobStatus
 /// <summary>Why a job has not succeeded.</summary>
 /// <param name="Code">A stable code, such as "call-failed" for an exception, "timeout" or "cancelled".</param>
 /// <param name="Detail">A message. For an exception, its type and message. The log has its stack trace.</param>
-public sealed record JobError(string Code, string Detail);
+[GenerateSerializer, Immutable, Alias("Actors.Jobs.JobError")]
+public sealed record JobError([property: Id(0)] string Code, [property: Id(1)] string Detail);
 
 /// <summary>How far a job is.</summary>
 /// <param name="Percent">0 to 100.</param>

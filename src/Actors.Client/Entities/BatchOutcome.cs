@@ -2,18 +2,24 @@ namespace Actors.Entities;
 
 /// <summary>The outcome of one item of a batch: a value or an error.</summary>
 /// <typeparam name="T">What the single call would return.</typeparam>
+[GenerateSerializer, Alias("Actors.Entities.BatchOutcome`1")]
 public sealed class BatchOutcome<T>
 {
+    // Orleans fails to write null for a member whose declared type has a converter, as ActorsException has.
+    [Id(0)]
+    private readonly Exception? _error;
+
+    [Id(1)]
     private readonly T _value = default!;
 
     /// <summary>Creates the outcome of an item that has succeeded.</summary>
     public BatchOutcome(T value) => _value = value;
 
     /// <summary>Creates the outcome of an item that has not succeeded.</summary>
-    public BatchOutcome(ActorsException error) => Error = error ?? throw new ArgumentNullException(nameof(error));
+    public BatchOutcome(ActorsException error) => _error = error ?? throw new ArgumentNullException(nameof(error));
 
     /// <summary>Why the item has not succeeded; null if it has.</summary>
-    public ActorsException? Error { get; }
+    public ActorsException? Error => (ActorsException?)_error;
 
     /// <summary>The item's result.</summary>
     /// <exception cref="ActorsException">The <see cref="Error"/>, so that a failure is not taken for an empty result.</exception>

@@ -90,13 +90,15 @@ public interface IEntityHandle<out TEntity>
 /// <param name="Reply">The reply.</param>
 /// <param name="Version">The entity's version after the command.</param>
 /// <param name="Replayed">Whether this is the stored reply of an earlier attempt.</param>
-public sealed record Executed<TReply>(TReply Reply, long Version, bool Replayed);
+[GenerateSerializer, Alias("Actors.Entities.Executed`1")]
+public sealed record Executed<TReply>([property: Id(0)] TReply Reply, [property: Id(1)] long Version, [property: Id(2)] bool Replayed);
 
 /// <summary>The result of a command that was given as JSON.</summary>
 /// <param name="Body">The reply as JSON text.</param>
 /// <param name="Version">The entity's version after the command.</param>
 /// <param name="Replayed">Whether this is the stored reply of an earlier attempt.</param>
-public sealed record Executed(string Body, long Version, bool Replayed)
+[GenerateSerializer, Immutable, Alias("Actors.Entities.Executed")]
+public sealed record Executed([property: Id(0)] string Body, [property: Id(1)] long Version, [property: Id(2)] bool Replayed)
 {
     /// <summary>Reads the reply. Members that another build has added are ignored.</summary>
     /// <typeparam name="TReply">The type of the reply, as in the command's <see cref="ICommand{TTarget, TReply}"/>.</typeparam>
