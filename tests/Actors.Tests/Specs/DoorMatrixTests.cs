@@ -6,7 +6,7 @@ namespace Actors.Tests.Specs;
 /// <summary>Every pillar is specified, and every specification is run through every door.</summary>
 public sealed class DoorMatrixTests
 {
-    private static readonly string[] Doors = ["InSilo", "ThroughClient", "OverHttp"];
+    private static readonly string[] Doors = ["InSilo", "ThroughClient", "OverHttp", "ThroughGrain"];
 
     /// <summary>
     /// Own records and are no pillars: locks belong to sessions, partition groups are a part of leaders, subscribers, which are .NET code, report to
