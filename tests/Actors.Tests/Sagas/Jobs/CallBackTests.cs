@@ -50,6 +50,12 @@ public sealed class CallBackTests(CallBackTests.Node node) : IClassFixture<CallB
         Assert.Contains(Explanation, job.Error!.Detail, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Succeeded")]
+    [InlineData("Failed")]
+    public async Task The_wait_for_a_job_that_does_not_call_back_returns_its_status(string status)
+        => Assert.Equal(status, await EndOf(node.Host.Grains.GetGrain<IBuyerGrain>(status).BuyAsync("job")));
+
     [Fact]
     public async Task A_wait_with_a_limit_does_not_throw_and_each_attempt_has_the_explanation()
     {
@@ -94,8 +100,12 @@ public sealed class CallBackTests(CallBackTests.Node node) : IClassFixture<CallB
 
     internal sealed class SendInvoice(IGrainFactory grains) : IJob<Invoice>
     {
-        public Task RunAsync(Invoice input, JobContext job, CancellationToken cancellationToken)
-            => grains.GetGrain<IBuyerGrain>(job.Id).ConfirmQuicklyAsync();
+        public Task RunAsync(Invoice input, JobContext job, CancellationToken cancellationToken) => job.Id switch
+        {
+            "Succeeded" => Task.CompletedTask,
+            "Failed" => throw new JobFailedException("The invoice is wrong."),
+            _ => grains.GetGrain<IBuyerGrain>(job.Id).ConfirmQuicklyAsync(),
+        };
     }
 
     [Saga("buy-by-grain")]
