@@ -23,6 +23,8 @@ public sealed record LockGrant
     /// <summary>
     /// Until when the lease may be trusted: a timestamp of the client's clock, counted from when the request was sent.
     /// </summary>
+    /// <remarks>It is not sent, because a timestamp means nothing in another process.</remarks>
+    [field: NonSerialized]
     internal long Deadline { get; init; }
 
     /// <summary>How the lock is held.</summary>

@@ -26,7 +26,7 @@ public sealed class ClientResultTests(DoorNode node)
         var results = methods.Where(IsAsync).SelectMany(method => OwnTypesIn(method.ReturnType)).ToHashSet();
 
         Assert.Contains(typeof(LockGrant), results);
-        Assert.Empty(results.Except(Handles).Where(type => !type.IsEnum && !type.IsDefined(typeof(GenerateSerializerAttribute))));
+        Assert.DoesNotContain(results.Except(Handles), type => !type.IsEnum && !type.IsDefined(typeof(GenerateSerializerAttribute)));
     }
 
     [Fact]

@@ -23,8 +23,10 @@ internal sealed class GrainCaller(SiloCluster cluster) : IClientCaller
     }
 }
 
+[Alias("Actors.Tests.IUsersGrain")]
 internal interface IUsersGrain : IGrainWithGuidKey
 {
+    [Alias("Run")]
     Task<object?> RunAsync();
 }
 

@@ -138,28 +138,30 @@ public sealed class CallBackTests(CallBackTests.Node node) : IClassFixture<CallB
     }
 }
 
+[Alias("Actors.Tests.IBuyerGrain")]
 internal interface IBuyerGrain : IGrainWithStringKey
 {
     /// <summary>Returns the end of the wait as text.</summary>
-    [ResponseTimeout("00:01:00")]
+    [Alias("Buy"), ResponseTimeout("00:01:00")]
     Task<string> BuyAsync(string way);
 
-    [ResponseTimeout("00:01:00")]
+    [Alias("Confirm"), ResponseTimeout("00:01:00")]
     Task ConfirmAsync();
 
-    [ResponseTimeout("00:00:00.5")]
+    [Alias("ConfirmQuickly"), ResponseTimeout("00:00:00.5")]
     Task ConfirmQuicklyAsync();
 
-    [AlwaysInterleave, ResponseTimeout("00:01:00")]
+    [Alias("ConfirmSlowly"), AlwaysInterleave, ResponseTimeout("00:01:00")]
     Task ConfirmSlowlyAsync();
 }
 
+[Alias("Actors.Tests.IOpenBuyerGrain")]
 internal interface IOpenBuyerGrain : IGrainWithStringKey
 {
-    [ResponseTimeout("00:01:00")]
+    [Alias("Buy"), ResponseTimeout("00:01:00")]
     Task<string> BuyAsync();
 
-    [ResponseTimeout("00:01:00")]
+    [Alias("ConfirmSlowly"), ResponseTimeout("00:01:00")]
     Task ConfirmSlowlyAsync();
 }
 
