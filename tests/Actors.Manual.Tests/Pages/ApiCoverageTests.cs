@@ -43,6 +43,7 @@ public sealed class ApiCoverageTests
         ["EntityClient.QueryAsync"] = "queries",
         ["EntityClient.ReadAsync"] = "reads",
         ["ExecuteManyAsync"] = "reads",
+        ["HandlerResult.Enqueue"] = "timers",
         ["HandlerResult.Send"] = "timers",
         ["HandlerResult.Signal"] = "timers",
         ["HandlerResult.Start"] = "timers",

@@ -35,7 +35,7 @@ internal sealed class GrainDeadlocks
         }
     }
 
-    /// <summary>Call it after a timeout. Ends the waits of a grain that is being called, and returns the attempt's error, or null.</summary>
+    /// <summary>After a timeout, ends the waits of a grain that is being called. Returns the attempt's error, or null.</summary>
     internal StepMethodException? Resolve()
     {
         lock (_gate) return _calls.Select(Resolve).FirstOrDefault(deadlock => deadlock is not null);
