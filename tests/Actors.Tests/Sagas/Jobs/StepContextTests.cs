@@ -26,6 +26,7 @@ public sealed class StepContextTests(JobHost host)
         await StopAsync(next!);
 
         Assert.Equal("acme", tenantOfNext);
+        Assert.DoesNotContain(host.Log.Entries, entry => entry.Text.Contains("AddActorsFilter", StringComparison.Ordinal));
 
         async Task EnqueueNextAsync(JobContext run, Tenant tenant, CancellationToken token)
             => next = await host.EnqueueAsync(new Letter(), (_, own, _) => Task.FromResult(tenantOfNext = own.Id));
@@ -64,6 +65,27 @@ public sealed class StepContextTests(JobHost host)
 
         Assert.Equal((JobStatus.Failed, calls), (failed.Status, host.Script.CallsOf(job.Id).Length));
         Assert.Contains(error, failed.Error!.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_loop_that_is_started_outside_of_the_context_has_none_and_its_starter_keeps_it()
+    {
+        using var tenant = ActorsContext.Set("tenant", "acme");
+        using var user = ActorsContext.Set("user", "ada");
+        var later = new TaskCompletionSource();
+        Task<JobHandle> loop;
+
+        using (ActorsContext.Leave()) loop = Task.Run(EnqueueLaterAsync, Cancel);
+        later.SetResult();
+
+        Assert.Empty((await StopAsync(await loop)).Context);
+        Assert.Equal(2, ActorsContext.Current.Count);
+
+        async Task<JobHandle> EnqueueLaterAsync()
+        {
+            await later.Task;
+            return await host.EnqueueAsync(new Letter(), (_, _, _) => Task.CompletedTask);
+        }
     }
 
     [Fact]
