@@ -1,0 +1,41 @@
+using System.Xml.Linq;
+using Actors.Tests.Support;
+
+namespace Actors.Tests.Layout;
+
+/// <summary>A higher minimum forces an upgrade on every application, so it must not come with a routine update.</summary>
+public sealed class MinimumVersionTests
+{
+    private static readonly XDocument Central = XDocument.Load(Path.Combine(Repository.Root, "Directory.Packages.props"));
+
+    [Fact]
+    public void The_packages_ask_for_the_versions_that_the_manual_names()
+    {
+        var documented = (from row in ReferencePage.ReadRows("settings.md", "dependency")
+                          select (Prefix: row.Name.TrimEnd('*'), Version: row["minimum"])).ToList();
+        var asked = Repository.Files("*.csproj").Where(IsLibrary)
+            .SelectMany(project => XDocument.Load(project).Descendants("PackageReference"))
+            .Select(reference => (Name: (string)reference.Attribute("Include")!, Override: (string?)reference.Attribute("VersionOverride")))
+            .ToList();
+
+        Assert.NotEmpty(asked);
+        Assert.All(asked, package =>
+        {
+            var rows = documented.Where(row => package.Name.StartsWith(row.Prefix, StringComparison.Ordinal));
+            Assert.Equal(rows.OrderBy(row => row.Prefix.Length).LastOrDefault().Version, package.Override ?? VersionOf(package.Name));
+        });
+    }
+
+    // It would add to each package the version of everything that only a test names.
+    [Fact]
+    public void Indirect_dependencies_are_not_pinned() => Assert.Empty(Central.Descendants("CentralPackageTransitivePinningEnabled"));
+
+    // The command is a program, and the template is the user's own code.
+    private static bool IsLibrary(string project) => Repository.Under(project, "src")
+        && !Repository.Under(project, "src/Actors.Cli")
+        && !Repository.Under(project, "src/Actors.Templates");
+
+    private static string? VersionOf(string package) => Central.Descendants("PackageVersion")
+        .Single(entry => (string?)entry.Attribute("Include") == package)
+        .Attribute("Version")?.Value;
+}
