@@ -33,8 +33,9 @@ public static class ActorsEndpointRouteBuilderExtensions
     /// /livez and /readyz, and prints <c>Actors is ready</c> when it accepts requests. The health checks need no authentication.
     /// </summary>
     /// <remarks>
-    /// All endpoints of the application, also your own, then refuse requests from web pages of other sites, and host names that are neither
-    /// this machine's own nor in <c>AllowedHosts</c>. Use <see cref="MapActorsApi"/> to protect only the API.
+    /// All endpoints of the application, also your own, then refuse host names that are neither this machine's own nor in
+    /// <c>AllowedHosts</c>. They also refuse requests from web pages of other sites, except those of your own that have a CORS policy.
+    /// Call <c>UseCors</c> first. Use <see cref="MapActorsApi"/> to protect only the API.
     /// </remarks>
     /// <param name="application">An application with <c>AddActorsServer</c>, or with <c>AddActorsClient</c> and <c>AddActorsHttp</c>.</param>
     /// <example>
@@ -56,11 +57,13 @@ public static class ActorsEndpointRouteBuilderExtensions
     /// <summary>Maps everything, and prints nothing.</summary>
     internal static void MapServer(this WebApplication application)
     {
-        application.UseMiddleware<WebPageMiddleware>().UseMiddleware<UnmatchedMiddleware>();
+        application.UseMiddleware<WebPageMiddleware>(WebPageMiddleware.Routes.All).UseMiddleware<UnmatchedMiddleware>();
         application.MapActorsApi();
-        application.MapActorsConsole();
-        OpenApiEndpoint.Map(application);
-        application.MapHealth();
+        var others = application.MapGroup("");
+        ((IEndpointConventionBuilder)others).Finally(RefuseOtherSites);
+        others.MapActorsConsole();
+        OpenApiEndpoint.Map(others);
+        others.MapHealth();
     }
 
     /// <summary>
@@ -166,6 +169,13 @@ public static class ActorsEndpointRouteBuilderExtensions
         return saga.Error is { } error ? refusal.With("sagaError", error.Code) : refusal;
     }
 
+    private static void RefuseOtherSites(EndpointBuilder endpoint)
+    {
+        var pipeline = new ApplicationBuilder(endpoint.ApplicationServices);
+        pipeline.UseMiddleware<WebPageMiddleware>(WebPageMiddleware.Routes.Ours).Run(endpoint.RequestDelegate!);
+        endpoint.RequestDelegate = pipeline.Build();
+    }
+
     // The middleware belongs to the endpoints of the API, so that it does not affect others.
     private static void Guard(EndpointBuilder endpoint)
     {
@@ -176,7 +186,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         HeadRequests.Accept(endpoint);
         MemoryAdmission.ExcludeLists(endpoint);
         var pipeline = new ApplicationBuilder(endpoint.ApplicationServices);
-        pipeline.UseMiddleware<ProblemMiddleware>().UseMiddleware<WebPageMiddleware>()
+        pipeline.UseMiddleware<ProblemMiddleware>().UseMiddleware<WebPageMiddleware>(WebPageMiddleware.Routes.Ours)
             .UseMiddleware<CallerMiddleware>().UseMiddleware<AdmissionMiddleware>().Run(endpoint.RequestDelegate!);
         endpoint.RequestDelegate = pipeline.Build();
     }

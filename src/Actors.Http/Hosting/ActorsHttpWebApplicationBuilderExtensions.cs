@@ -51,6 +51,7 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         services.TryAddSingleton<MappedApi>();
         services.AddSingleton<IConnectionListenerFactory, LoopbackOnly>();
         MemoryAdmission.AddTo(services);
+        CorsWitness.AddTo(services);
         services.AddSingleton<RequestGate>().AddSingleton<Drain>().AddHostedService(provider => provider.GetRequiredService<Drain>());
         services.AddOptions<KestrelServerOptions>().Configure<IServiceProvider>(ConfigureHttps);
         return builder;

@@ -12,7 +12,12 @@ namespace Actors.Requests;
 /// Refuses requests from web pages of other sites. Any page in a user's browser can send requests to servers that the user's machine
 /// can reach. It could cancel sagas here without reading the response, or also read it if its own host name resolves to this server.
 /// </summary>
-internal sealed class WebPageMiddleware(RequestDelegate next, IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, IOptions<HostFilteringOptions> filtering)
+internal sealed class WebPageMiddleware(
+    RequestDelegate next,
+    WebPageMiddleware.Routes routes,
+    IOptions<ActorsHttpOptions> http,
+    IOptions<SecurityOptions> security,
+    IOptions<HostFilteringOptions> filtering)
 {
     /// <summary>
     /// Whether any host name is allowed. A page that uses DNS to reach this server has no token, and a proxy that authenticates callers refuses it too.
@@ -20,6 +25,16 @@ internal sealed class WebPageMiddleware(RequestDelegate next, IOptions<ActorsHtt
     /// </summary>
     private readonly bool _anyHost = http.Value.AllowUnauthenticated || security.Value.IsOn
         || (filtering.Value.AllowedHosts is { Count: > 0 } names && !names.Contains("*"));
+
+    /// <summary>Whose routes are guarded.</summary>
+    internal enum Routes
+    {
+        /// <summary>Those of Actors. A CORS policy must name the origin: one for any origin is meant for public data.</summary>
+        Ours,
+
+        /// <summary>All of the application. One that has a CORS policy is left to it.</summary>
+        All,
+    }
 
     public async Task InvokeAsync(HttpContext context)
     {
@@ -52,20 +67,23 @@ internal sealed class WebPageMiddleware(RequestDelegate next, IOptions<ActorsHtt
             && !(Uri.TryCreate(origin, UriKind.Absolute, out var from) && string.Equals(from.Authority, request.Host.Value, StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>
-    /// Whether the application's CORS policy names the origin of the page. One that allows any origin does not count: it is meant for public data.
-    /// </summary>
-    private static async Task<bool> IsAllowedByPolicyAsync(HttpContext context)
+    private async Task<bool> IsAllowedByPolicyAsync(HttpContext context)
     {
+        var policy = await FindPolicyAsync(context).ConfigureAwait(false);
+        if (routes == Routes.All) return policy is not null || CorsWitness.HasSeen(context);
         var origin = context.Request.Headers.Origin.ToString();
-        if (origin.Length == 0 || context.RequestServices.GetService<ICorsPolicyProvider>() is not { } policies) return false;
-        var policy = context.GetEndpoint()?.Metadata.GetMetadata<ICorsMetadata>() switch
+        return origin.Length > 0 && policy?.IsOriginAllowed(origin) == true;
+    }
+
+    private static async Task<CorsPolicy?> FindPolicyAsync(HttpContext context)
+    {
+        if (context.RequestServices.GetService<ICorsPolicyProvider>() is not { } policies) return null;
+        return context.GetEndpoint()?.Metadata.GetMetadata<ICorsMetadata>() switch
         {
             IDisableCorsAttribute => null,
             ICorsPolicyMetadata own => own.Policy,
             var named => await policies.GetPolicyAsync(context, (named as IEnableCorsAttribute)?.PolicyName).ConfigureAwait(false),
         };
-        return policy?.IsOriginAllowed(origin) == true;
     }
 
     /// <summary>Whether the user followed a link. That changes nothing, and the page with the link cannot read the response.</summary>
