@@ -30,9 +30,20 @@ internal static class OrleansLogLevels
     ];
 
     /// <summary>Sets the levels. Settings such as <c>Logging:LogLevel:Orleans</c> override them.</summary>
-    internal static IServiceCollection AddOrleansLogLevels(this IServiceCollection services) => services.Configure<LoggerFilterOptions>(logging =>
+    internal static IServiceCollection AddOrleansLogLevels(this IServiceCollection services)
+    {
+        services.Configure<LoggerFilterOptions>(AddRules);
+        services.AddSingleton(new Categories([.. Levels.Select(level => level.Category)]));
+        FilteringLoggerFactory.AddTo(services);
+        return services;
+    }
+
+    private static void AddRules(LoggerFilterOptions logging)
     {
         // The first rules have the lowest priority.
         foreach (var (category, level) in Levels) logging.Rules.Insert(0, new LoggerFilterRule(null, category, level, null));
-    });
+    }
+
+    /// <summary>The categories that have a level. A host whose Orleans the application has set up lacks this service.</summary>
+    internal sealed record Categories(IReadOnlyList<string> Names);
 }

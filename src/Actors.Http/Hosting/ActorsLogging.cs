@@ -1,4 +1,7 @@
+using Actors.Clustering;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -10,6 +13,12 @@ internal static class ActorsLogging
     internal static void AddActorsLogging(this WebApplicationBuilder builder)
     {
         builder.Services.AddActorsOptions<ActorsLoggingOptions, ActorsLoggingOptionsValidator>("Actors:Logging");
+
+        // This runs last, so it sees a logger factory that is registered after Actors. Another container passes a builder of its own.
+        builder.Host.ConfigureContainer<object>(container =>
+        {
+            if (container is IServiceCollection services) FilteringLoggerFactory.AddTo(services);
+        });
         if (!ActorsLoggingOptions.Is(builder.Configuration["Actors:Logging:Format"], ActorsLoggingOptions.Json)) return;
         builder.Logging.Configure(logging => logging.ActivityTrackingOptions = ActivityTrackingOptions.TraceId | ActivityTrackingOptions.SpanId);
         builder.Logging.AddJsonConsole(console =>
