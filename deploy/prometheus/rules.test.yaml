@@ -39,3 +39,29 @@ tests:
     alert_rule_test:
       - {eval_time: 10m, alertname: ActorsNoSilo, exp_alerts: *no-silo}
       - {eval_time: 10m, alertname: ActorsNoClient}
+
+  - name: a message fails in two instances of an application, and is dropped
+    interval: 1m
+    input_series:
+      - {series: 'actors_outbox_failed{context="AppDb", instance="a"}', values: 0 2+0x9 0+0x4}
+      - {series: 'actors_outbox_failed{context="AppDb", instance="b"}', values: 0 2+0x9 0+0x4}
+      - {series: 'actors_problems{problem="outbox", instance="s"}', values: 0 1+0x9 0+0x4}
+      - {series: 'actors_problems{problem="vacant-role", instance="s"}', values: 0+0x15}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ActorsOutboxFailed}
+      - eval_time: 8m
+        alertname: ActorsOutboxFailed
+        exp_alerts:
+          - exp_labels: {severity: page, context: AppDb}
+            exp_annotations:
+              summary: 2 messages in the outbox of AppDb have failed.
+              description: &retry Their jobs and sagas have not started. Run 'actors outbox list', then retry or drop each.
+      - eval_time: 8m
+        alertname: ActorsOutboxNeedsOperator
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: An outbox has failed messages, or had some when its application last answered.
+              description: *retry
+      - {eval_time: 8m, alertname: ActorsRoleVacant}
+      - {eval_time: 12m, alertname: ActorsOutboxFailed}

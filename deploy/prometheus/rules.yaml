@@ -271,3 +271,116 @@ groups:
         annotations:
           summary: Readers of the feed have missed events that were deleted.
           description: They were disconnected for longer than Actors:Sweeping:EventRetention, and must read the current state again.
+
+  # With these, all that makes 'actors doctor' fail has an alert.
+  - name: actors-doctor
+    rules:
+      - alert: ActorsSiloNotActive
+        expr: max by (status) (actors_cluster_silos{status!="active"}) > 0
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: Silos have been {{ $labels.status }} for ten minutes.
+          description: See 'actors cluster list', and the logs of these silos.
+      - alert: ActorsStateUnknown
+        expr: max(actors_problems{problem="unknown"}) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: The silos cannot determine the problems of the cluster.
+          description: Other alerts may be missing. 'actors doctor' and the logs of the silos have the cause.
+      - alert: ActorsDatabaseDown
+        expr: max(actors_problems{problem="database-down"}) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: A database of the store is down.
+          description: Run 'actors doctor', which says which one, and what is unavailable.
+      - alert: ActorsStoreFault
+        expr: max(actors_problems{problem="store-fault"}) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: The store reports a fault.
+          description: Run 'actors doctor', which has the cause.
+      - alert: ActorsSagasStranded
+        expr: max(actors_problems{problem="stranded"}) > 0
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: No silo has the code of some unfinished sagas or jobs.
+          description: Run 'actors doctor', which names them. Deploy a build that has their version.
+      - alert: ActorsRoleVacant
+        expr: max(actors_problems{problem="vacant-role"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: A role has no leader.
+          description: Run 'actors doctor', which names it. Start a candidate for it.
+      - alert: ActorsGroupVacant
+        expr: max(actors_problems{problem="vacant-group"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: The partitions of a group have no owner.
+          description: Run 'actors doctor', which names it. Start a member for it.
+      - alert: ActorsSubscriptionNeedsOperator
+        expr: max(actors_problems{problem="subscription"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: A subscription has stopped, is behind, has dead letters, or selects events that cannot happen.
+          description: Run 'actors doctor', which names it, and says what to do.
+      - alert: ActorsTimerFailing
+        expr: max(actors_problems{problem="timer"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: An entity has a timer whose last attempt has failed.
+          description: Run 'actors doctor', which names it. Fix the cause, or cancel the timer.
+      - alert: ActorsScheduleFailing
+        expr: max(actors_problems{problem="schedule-run"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: The last run of a schedule was not done.
+          description: Run 'actors doctor', which names it. Fix the cause, then use 'actors schedule run'.
+      - alert: ActorsScheduleTimesDoubtful
+        expr: max(actors_problems{problem="schedule-times"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: A schedule may not run when it is meant to.
+          description: Run 'actors doctor', which has its warning. Correct its expression or its time zone.
+      - alert: ActorsOutboxNeedsOperator
+        expr: max(actors_problems{problem="outbox"}) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: An outbox has failed messages, or had some when its application last answered.
+          description: Their jobs and sagas have not started. Run 'actors outbox list', then retry or drop each.
+
+  # The processes of your application export these metrics, also while they cannot reach the cluster.
+  - name: actors-outbox
+    rules:
+      - alert: ActorsOutboxFailed
+        expr: max by (context) (actors_outbox_failed) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} messages in the outbox of {{ $labels.context }} have failed."
+          description: Their jobs and sagas have not started. Run 'actors outbox list', then retry or drop each.
+      - alert: ActorsOutboxBehind
+        expr: max by (context) (actors_outbox_age_seconds) > 5 * 60
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: A message has waited in the outbox of {{ $labels.context }} for {{ $value | humanizeDuration }}.
+          description: Check that the application reaches the cluster. Its log has the cause.
+      - alert: ActorsOutboxUnreachable
+        expr: max by (context) (actors_outbox_unreachable) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} databases of the outbox of {{ $labels.context }} cannot be read."
+          description: Their messages are not delivered. The log of the application names them.

@@ -4,6 +4,7 @@ using Actors.Cli.Api;
 using Actors.Cli.Nouns;
 using Actors.Cli.Output;
 using Actors.Cli.Store;
+using static Actors.Cli.Store.StoreHealth;
 
 namespace Actors.Cli;
 
@@ -18,7 +19,7 @@ internal static class DoctorCommand
         var doctor = new Command("doctor", "Checks the server, and says what needs attention and what to do.");
         doctor.SetAction(async (parsed, cancellationToken) =>
         {
-            var findings = new List<JsonNode>();
+            var findings = new List<Finding>();
             var api = global.Client(parsed);
             var mayAskAgain = true;
             try
@@ -26,94 +27,99 @@ internal static class DoctorCommand
                 var overview = await ExamineAsync(api, Add, cancellationToken).ConfigureAwait(false);
                 foreach (var silo in overview["lostSilos"]?.AsArray() ?? [])
                 {
-                    AddRow(
-                        "warning",
+                    findings.Add(Warning(
                         $"The silo {silo!["address"]} on '{silo["host"]}' was lost at {silo["lostAt"]!.GetValue<DateTimeOffset>():u}.",
-                        "It crashed, was killed or stopped responding. See its log, and whether it ran out of memory.");
+                        "It crashed, was killed or stopped responding. See its log, and whether it ran out of memory."));
                 }
 
-                if (SagaHealth.FindGuesses(overview) is { } guesses) AddRow("warning", guesses.Text, guesses.Advice);
-                foreach (var delay in SagaHealth.FindDelays(overview)) AddRow("warning", delay.Text, delay.Advice);
-                foreach (var refusal in SagaHealth.FindRefusedEvents(overview)) AddRow("warning", refusal.Text, refusal.Advice);
+                if (SagaHealth.FindGuesses(overview) is { } guesses) findings.Add(guesses with { IsWarning = true });
+                findings.AddRange(SagaHealth.FindDelays(overview).Select(delay => delay with { IsWarning = true }));
+                findings.AddRange(SagaHealth.FindRefusedEvents(overview).Select(refusal => refusal with { IsWarning = true }));
                 foreach (var name in overview["subscriptionsInLoops"]?.AsArray() ?? [])
                 {
-                    AddRow(
-                        "warning",
+                    findings.Add(Warning(
                         $"The subscriber of '{name}' continues a probable loop of events and commands.",
-                        $"If that is not meant to go on: {Shell.Command("actors subscription pause", $"{name}")}");
+                        $"If that is not meant to go on: {Shell.Command("actors subscription pause", $"{name}")}"));
                 }
 
-                await ExamineOutboxesAsync(api, AddRow, cancellationToken).ConfigureAwait(false);
-                foreach (var finding in await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false))
-                {
-                    Add(finding.IsGood, finding.Text, finding.Advice);
-                }
+                findings.AddRange(await ExamineOutboxesAsync(api, cancellationToken).ConfigureAwait(false));
+                findings.AddRange(await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false));
             }
             catch (ApiException fault)
             {
-                Add(false, fault.Message);
+                Add(Alert.StateUnknown, fault.Message, null);
 
                 // The overview fails while a database is down, and the store can say which.
                 mayAskAgain = fault is { Code: not null, Retryable: true };
             }
 
-            if (mayAskAgain) await ExamineStoreAsync(api, AddRow, cancellationToken).ConfigureAwait(false);
+            if (mayAskAgain) findings.AddRange(await ExamineStoreAsync(api, cancellationToken).ConfigureAwait(false));
 
-            new Printer(global.Json(parsed)).WriteRows(findings, Columns);
-            return findings.Exists(finding => $"{finding["result"]}" == "problem") ? ExitCodes.Failed : ExitCodes.Done;
+            new Printer(global.Json(parsed)).WriteRows(findings.ConvertAll(RowOf), Columns);
+            return findings.TrueForAll(finding => finding.IsGood) ? ExitCodes.Done : ExitCodes.Failed;
 
-            void Add(bool good, string finding, string? advice = null) => AddRow(good ? "ok" : "problem", finding, advice);
-
-            void AddRow(string result, string finding, string? advice)
-                => findings.Add(new JsonObject { ["result"] = result, ["finding"] = finding, ["advice"] = advice });
+            void Add(Alert? alert, string text, string? advice) => findings.Add(new Finding(alert, text, advice));
         });
         return doctor;
     }
 
+    private static JsonNode RowOf(Finding finding)
+        => new JsonObject { ["result"] = finding.Result, ["finding"] = finding.Text, ["advice"] = finding.Advice };
+
+    private static Finding Warning(string text, string? advice) => new(Alert: null, text, advice) { IsWarning = true };
+
     /// <summary>Returns the overview that it has examined.</summary>
     private static async Task<JsonNode> ExamineAsync(
-        ApiClient api, Action<bool, string, string?> add, CancellationToken cancellationToken)
+        ApiClient api, Action<Alert?, string, string?> add, CancellationToken cancellationToken)
     {
         var answer = await api.SendAsync(new ApiRequest(HttpMethod.Get, "/overview"), cancellationToken).ConfigureAwait(false);
         var overview = answer.With("at");
-        add(true, $"The server at {api.Address} answers.", null);
+        add(null, $"The server at {api.Address} answers.", null);
 
         // The overview is cached, so its time is not the server's clock.
         var clock = (TimeProvider.System.GetUtcNow() - answer.Date)?.Duration();
         if (clock > ClockMax)
         {
             add(
-                false,
+                Alert.ClockOfThisMachine,
                 $"This machine's clock and the server's differ by {clock.Value.TotalSeconds:0} seconds.",
                 "Synchronize them. Locks stay safe, but times are shown wrong.");
         }
 
         var age = answer.Date - overview["at"]!.GetValue<DateTimeOffset>();
-        if (age > ClockMax) add(true, $"The following findings are {age.Value.TotalSeconds:0} seconds old.", null);
+        if (age > ClockMax) add(null, $"The following findings are {age.Value.TotalSeconds:0} seconds old.", null);
 
         foreach (var (status, count) in overview["silos"]!.AsObject())
         {
-            add(status == "active", $"Silos that are {status}: {count}.", status == "active" ? null : "See 'actors cluster list', and the logs of these silos.");
+            var text = $"Silos that are {status}: {count}.";
+            if (status == "active") add(null, text, null);
+            else add(Alert.SiloNotActive, text, "See 'actors cluster list', and the logs of these silos.");
         }
 
-        foreach (var finding in SagaHealth.FindProblems(overview)) add(finding.IsGood, finding.Text, finding.Advice);
-        foreach (var role in overview["vacantRoles"]!.AsArray()) add(false, $"Nobody leads the role '{role!["role"]}'.", "Start a candidate for it.");
+        foreach (var finding in SagaHealth.FindProblems(overview)) add(finding.Alert, finding.Text, finding.Advice);
+        foreach (var role in overview["vacantRoles"]!.AsArray())
+        {
+            add(Alert.RoleVacant, $"Nobody leads the role '{role!["role"]}'.", "Start a candidate for it.");
+        }
+
         foreach (var group in overview["vacantGroups"]!.AsArray())
         {
-            add(false, $"{group!["partitions"]} partitions of the group '{group["group"]}' have no owner.", "Start a member for it.");
+            var text = $"{group!["partitions"]} partitions of the group '{group["group"]}' have no owner.";
+            add(Alert.GroupVacant, text, "Start a member for it.");
         }
 
         // A server of an earlier release names none.
         foreach (var subscription in overview["subscriptionProblems"]?.AsArray() ?? [])
         {
             var (finding, advice) = Explain(subscription!);
-            add(false, $"The subscription '{subscription!["name"]}' {finding}. {subscription["detail"]}".TrimEnd(), advice);
+            var text = $"The subscription '{subscription!["name"]}' {finding}. {subscription["detail"]}".TrimEnd();
+            add(Alert.SubscriptionNeedsOperator, text, advice);
         }
 
         foreach (var timer in overview["timerProblems"]?.AsArray() ?? [])
         {
             add(
-                false,
+                Alert.TimerFailing,
                 $"The timer '{timer!["timer"]}' of the {timer["type"]} '{timer["id"]}' has failed with '{timer["code"]}', and is retried.",
                 $"See why: {Shell.Command("actors entity timers", $"{timer["type"]}", $"{timer["id"]}")}");
         }
@@ -121,7 +127,7 @@ internal static class DoctorCommand
         foreach (var schedule in overview["scheduleProblems"]?.AsArray() ?? [])
         {
             add(
-                false,
+                Alert.ScheduleFailing,
                 $"The last run of the schedule '{schedule!["name"]}' was not done: '{schedule["code"]}'.",
                 $"See why: {Shell.Command("actors schedule runs", $"{schedule["name"]}")}");
         }
@@ -129,33 +135,29 @@ internal static class DoctorCommand
         return overview;
     }
 
-    private static async Task ExamineOutboxesAsync(
-        ApiClient api, Action<string, string, string?> addRow, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<Finding>> ExamineOutboxesAsync(ApiClient api, CancellationToken cancellationToken)
     {
         try
         {
-            var findings = await OutboxHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false);
-            foreach (var finding in findings) addRow("problem", finding.Text, finding.Advice);
+            return await OutboxHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false);
         }
         catch (ApiException fault)
         {
             // Silos of the previous release cannot answer, which is no problem during an upgrade.
-            addRow("warning", $"The outboxes of applications were not checked. {fault.Message}", null);
+            return [Warning($"The outboxes of applications were not checked. {fault.Message}", null)];
         }
     }
 
-    private static async Task ExamineStoreAsync(
-        ApiClient api, Action<string, string, string?> addRow, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<Finding>> ExamineStoreAsync(ApiClient api, CancellationToken cancellationToken)
     {
         try
         {
-            if (await StoreHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false) is not { } store) return;
-            foreach (var finding in StoreHealth.Examine(store)) addRow(finding.Result, finding.Text, finding.Advice);
-            foreach (var finding in ProductionChecks.Examine(store)) addRow(finding.Result, finding.Text, finding.Advice);
+            if (await StoreHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false) is not { } store) return [];
+            return [.. StoreHealth.Examine(store), .. ProductionChecks.Examine(store)];
         }
         catch (ApiException fault)
         {
-            addRow("problem", $"The state of the store is unknown. {fault.Message}", null);
+            return [new Finding(Alert.StateUnknown, $"The state of the store is unknown. {fault.Message}", Advice: null)];
         }
     }
 

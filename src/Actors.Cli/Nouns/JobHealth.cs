@@ -20,16 +20,16 @@ internal static class JobHealth
             SagaErrorCodes.DoubtExpired => $"Check whether they have run. Cancel them, and enqueue new ones if not. See one: {Show(jobs)}",
             _ => $"Fix the cause, then: actors job retry-all {filter}",
         };
-        return new Finding(IsGood: false, $"Failed jobs '{name}': {CountOf(jobs)}. For example: {SagaHealth.ErrorOf(jobs)}", advice);
+        return new Finding(Alert.JobsFailed, $"Failed jobs '{name}': {CountOf(jobs)}. For example: {SagaHealth.ErrorOf(jobs)}", advice);
     }
 
     internal static Finding ExplainDelayed(JsonNode jobs) => new(
-        IsGood: true,
+        Alert: null,
         $"Delayed jobs '{jobs["definition"]}': {CountOf(jobs)}. {SagaHealth.ErrorOf(jobs)}",
         $"They continue by themselves when the cause is gone. See one: {Show(jobs)}");
 
     internal static Finding ExplainStranded(JsonNode jobs) => new(
-        IsGood: false,
+        Alert.SagasStranded,
         $"Jobs '{jobs["definition"]}' whose class no silo has: {CountOf(jobs)}.",
         $"{jobs["remedy"]} See one: {Show(jobs)}");
 

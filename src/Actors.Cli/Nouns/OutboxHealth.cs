@@ -39,7 +39,7 @@ internal static class OutboxHealth
 
     private static Finding Explain(JsonNode outbox)
     {
-        if (!IsAnswering(outbox)) return new Finding(IsGood: false, DescribeSilence(outbox), SilenceAdvice);
+        if (!IsAnswering(outbox)) return new Finding(Alert.OutboxNeedsOperator, DescribeSilence(outbox), SilenceAdvice);
 
         var oldest = outbox["messages"]![0]!;
         var text = $"The outbox '{outbox["name"]}' has failed messages: {outbox["failed"]}. "
@@ -47,7 +47,8 @@ internal static class OutboxHealth
         if (FinalCodes.Contains($"{oldest["code"]}"))
         {
             var drop = Shell.Command("actors outbox drop", $"{outbox["name"]}", $"{oldest["id"]}");
-            return new Finding(IsGood: false, text.TrimEnd(), $"See all with 'actors outbox list'. Handle this one by hand, then: {drop}");
+            var byHand = $"See all with 'actors outbox list'. Handle this one by hand, then: {drop}";
+            return new Finding(Alert.OutboxNeedsOperator, text.TrimEnd(), byHand);
         }
 
         var retry = Shell.Command("actors outbox retry", $"{outbox["name"]}", $"{oldest["id"]}");
@@ -58,6 +59,6 @@ internal static class OutboxHealth
             _ => "fix the cause",
         };
         var advice = $"See all with 'actors outbox list'. Give one up with 'drop', or {condition}, then: {retry}";
-        return new Finding(IsGood: false, text.TrimEnd(), advice);
+        return new Finding(Alert.OutboxNeedsOperator, text.TrimEnd(), advice);
     }
 }

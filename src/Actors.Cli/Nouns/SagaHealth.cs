@@ -31,7 +31,7 @@ internal static class SagaHealth
 
         var number = count >= SagaRules.GuessesCountedMax ? $"at least {count}" : $"{count}";
         return new Finding(
-            IsGood: true,
+            Alert: null,
             $"Sagas that took a response for a refusal because of its wording: {number}. Their calls may have been executed.",
             $"Declare refusals, set Actors:Sagas:GuessRefusals to false, and check these: actors saga list --tag {SagaRules.GuessedTag}");
     }
@@ -45,17 +45,17 @@ internal static class SagaHealth
 
     internal static IEnumerable<Finding> FindRefusedEvents(JsonNode overview)
         => (overview["subscriptionsWithRefusedEvents"]?.AsArray() ?? []).Select(name => new Finding(
-            IsGood: true,
+            Alert: null,
             $"Sagas have refused events of the subscription '{name}'. One can be a second payment.",
             $"See which: {Shell.Command("actors subscription get", $"{name}")}"));
 
     private static Finding ExplainDelayed(JsonNode sagas) => new(
-        IsGood: true,
+        Alert: null,
         $"{sagas["count"]} sagas '{sagas["definition"]}' get no further than '{sagas["step"]}': {ErrorOf(sagas)}",
         $"They continue by themselves when the cause is gone. See one: {Show(sagas)}");
 
     private static Finding ExplainStuck(JsonNode sagas) => new(
-        IsGood: false,
+        Alert.SagasStuck,
         $"{sagas["count"]} sagas '{sagas["definition"]}' are stuck at '{sagas["step"]}': {ErrorOf(sagas)}",
         AdviceFor(sagas));
 
@@ -88,7 +88,7 @@ internal static class SagaHealth
     {
         var count = sagas["hasMore"]!.GetValue<bool>() ? $"at least {sagas["count"]}" : $"{sagas["count"]}";
         return new Finding(
-            IsGood: false,
+            Alert.SagasStranded,
             $"Unfinished sagas whose steps no silo has, of version {sagas["version"]} of '{sagas["definition"]}': {count}.",
             $"{sagas["remedy"]} See one: {Shell.Command("actors saga get", $"{sagas["definition"]}", $"{sagas["id"]}")}");
     }

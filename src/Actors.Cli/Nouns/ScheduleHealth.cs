@@ -17,11 +17,12 @@ internal static class ScheduleHealth
             var warned = await FindWarnedAsync(api, cancellationToken).ConfigureAwait(false);
             var findings = warned.Take(NamedMax).Select(Explain).ToList();
             if (warned.Count <= NamedMax) return findings;
-            return [.. findings, new Finding(IsGood: false, $"More schedules with a warning: {warned.Count - NamedMax}.", Advice: null)];
+            var more = $"More schedules with a warning: {warned.Count - NamedMax}.";
+            return [.. findings, new Finding(Alert.ScheduleTimesDoubtful, more, Advice: null)];
         }
         catch (ApiException refusal) when (refusal.Code == "not-allowed")
         {
-            return [new Finding(IsGood: true, "The times of schedules were not checked.", "That needs the right schedules:see:*.")];
+            return [new Finding(Alert: null, "The times of schedules were not checked.", "That needs the right schedules:see:*.")];
         }
         catch (ApiException refusal) when (refusal.Code == "not-found")
         {
@@ -46,7 +47,7 @@ internal static class ScheduleHealth
     }
 
     private static Finding Explain(JsonNode schedule) => new(
-        IsGood: false,
+        Alert.ScheduleTimesDoubtful,
         $"Check the times of the schedule '{schedule["name"]}'. {schedule["warning"]}",
         $"See it: {Shell.Command("actors schedule get", $"{schedule["name"]}")}");
 }

@@ -125,5 +125,5 @@ internal static class ProductionChecks
 
     private static bool IsFalse(JsonNode? flag) => flag?.GetValue<bool>() is false;
 
-    private static Finding Warning(string text, string advice) => new(IsGood: true, text, advice) { IsWarning = true };
+    private static Finding Warning(string text, string advice) => new(Alert: null, text, advice) { IsWarning = true };
 }

@@ -39,7 +39,7 @@ internal static class StoreHealth
         var used = databases.Where(database => $"{database["role"]}" != "removed");
         foreach (var finding in used.SelectMany(UsageHealth.Examine)) yield return finding;
 
-        if (store["fault"] is { } fault) yield return new Finding(IsGood: false, $"{fault}", Advice: null);
+        if (store["fault"] is { } fault) yield return new Finding(Alert.StoreFault, $"{fault}", Advice: null);
         if (plan is not null) yield return ExaminePlan(plan);
 
         if (ExamineRecovery(store) is { } recovery) yield return recovery;
@@ -51,7 +51,7 @@ internal static class StoreHealth
         if (store["paused"]?.GetValue<bool>() is true)
         {
             return new Finding(
-                IsGood: false,
+                Alert.StorePaused,
                 "The store was restored and is paused. Timers, schedules, sagas, deliveries and leases wait.",
                 "See what is due: actors store resume --dry-run");
         }
@@ -59,7 +59,7 @@ internal static class StoreHealth
         if (store["holdSeconds"]!.GetValue<long>() is > 0 and var seconds)
         {
             return new Finding(
-                IsGood: false,
+                Alert.StoreRecovered,
                 $"The store was restored. No lock, role or partition is granted for about {seconds} seconds.",
                 "Wait. If nobody has restored it, check whether its database has failed over and lost writes.");
         }
@@ -67,7 +67,7 @@ internal static class StoreHealth
         if (store["epoch"]!.GetValue<long>() == 0) return null;
         var when = store["recoveredAt"] is { } at ? $" at {at.GetValue<DateTimeOffset>():u}" : "";
         var text = $"The store was recovered{when}, after a restore or a failover. Its hold has ended.";
-        return new Finding(IsGood: true, text, Advice: null);
+        return new Finding(Alert: null, text, Advice: null);
     }
 
     private static Finding ExamineDown(JsonNode database)
@@ -87,7 +87,8 @@ internal static class StoreHealth
             effect += $" If it is lost: {Shell.Command("actors store give-up", $"{database["id"]}")}";
         }
 
-        return new Finding(IsGood: false, $"{name} is down: {database["fault"]?.ToString().TrimEnd('.')}.", $"Check it. {effect}");
+        var text = $"{name} is down: {database["fault"]?.ToString().TrimEnd('.')}.";
+        return new Finding(Alert.DatabaseDown, text, $"Check it. {effect}");
     }
 
     /// <summary>Returns the next step for a database that is on its way into the store or out of it.</summary>
@@ -104,15 +105,15 @@ internal static class StoreHealth
             _ => null,
         };
 
-        Finding Next(string state, string advice) => new(IsGood: true, $"The database '{id}' {state}.", advice);
+        Finding Next(string state, string advice) => new(Alert: null, $"The database '{id}' {state}.", advice);
     }
 
     private static Finding ExaminePlan(JsonNode plan) => plan["obstacle"] is { } obstacle
         ? new Finding(
-            IsGood: false,
+            Alert.StorePlanBlocked,
             $"The plan to {plan["action"]} '{plan["database"]}' has an obstacle: {$"{obstacle}".TrimEnd('.')}.",
             "It continues when the cause is gone. To end it: actors store cancel")
-        : new Finding(IsGood: true, PlanText.Progress(plan), Advice: null);
+        : new Finding(Alert: null, PlanText.Progress(plan), Advice: null);
 
     private static Finding ExamineBackup(JsonNode store)
     {
@@ -120,14 +121,14 @@ internal static class StoreHealth
         {
             // No problem: the store may be for development, or have backups by other means.
             const string advice = "Run 'actors store backup DIR --keep 7' every day, unless other tools back up the store.";
-            return new Finding(IsGood: true, "No backup is recorded.", advice) { IsWarning = ProductionChecks.IsSqliteOrPostgres(store) };
+            return new Finding(Alert: null, "No backup is recorded.", advice) { IsWarning = ProductionChecks.IsSqliteOrPostgres(store) };
         }
 
         var age = TimeSpan.FromSeconds(seconds);
         var text = $"The last backup is {Describe(age)} old.";
         return age > BackupAgeMax
-            ? new Finding(IsGood: false, text, "Check the job that runs 'actors store backup'.")
-            : new Finding(IsGood: true, text, Advice: null);
+            ? new Finding(Alert.BackupOld, text, "Check the job that runs 'actors store backup'.")
+            : new Finding(Alert: null, text, Advice: null);
     }
 
     private static string Describe(TimeSpan age) => age switch
@@ -137,8 +138,13 @@ internal static class StoreHealth
         _ => $"{age.TotalHours:0} hours",
     };
 
-    internal sealed record Finding(bool IsGood, string Text, string? Advice)
+    /// <param name="Alert">Reports the same problem; null if the finding is none.</param>
+    /// <param name="Text">What was found.</param>
+    /// <param name="Advice">What to do.</param>
+    internal sealed record Finding(Alert? Alert, string Text, string? Advice)
     {
+        internal bool IsGood => Alert is null;
+
         /// <summary>Whether a good finding needs attention all the same. It does not change the exit code.</summary>
         internal bool IsWarning { get; init; }
 

@@ -20,25 +20,25 @@ internal static class UsageHealth
         var name = $"The database '{database["id"]}'";
         if (database["writeFault"] is { } fault)
         {
-            yield return new Finding(IsGood: false, $"{name} cannot be written.", $"{fault}");
+            yield return new Finding(Alert.StoreUnwritable, $"{name} cannot be written.", $"{fault}");
         }
         else if (database["freeBytes"]?.GetValue<long>() is { } free and < FreeBytesMin)
         {
-            yield return new Finding(IsGood: false, $"{name} has only {BytesText(free)} left on its disk.", "Free some space.");
+            yield return new Finding(Alert.StoreDiskLow, $"{name} has only {BytesText(free)} left on its disk.", "Free some space.");
         }
 
         var age = TimeSpan.FromSeconds(database["oldestTransactionSeconds"]?.GetValue<long>() ?? 0);
         if (age > TransactionAgeMax)
         {
             yield return new Finding(
-                IsGood: false,
+                Alert.TransactionOld,
                 $"{name} has a transaction that has been open for {age.TotalMinutes:0} minutes, which makes writes slower.",
                 "Unless it is a backup, find it in pg_stat_activity or pg_prepared_xacts, and end it.");
         }
 
         if (database["sizes"] is not { } sizes) yield break;
         var parts = Tables.Select(table => $"{BytesText(sizes[table]!["bytes"]!.GetValue<long>())} of {table}");
-        yield return new Finding(IsGood: true, $"{name} has about {string.Join(", ", parts)}.", Advice: null);
+        yield return new Finding(Alert: null, $"{name} has about {string.Join(", ", parts)}.", Advice: null);
     }
 
     internal static string BytesText(long bytes)

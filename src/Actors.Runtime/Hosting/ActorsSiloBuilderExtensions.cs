@@ -71,6 +71,7 @@ public static class ActorsSiloBuilderExtensions
 
     private static void AddOverview(this IServiceCollection services) => services
         .AddSingleton<OverviewReader>()
+        .AddHostedService<ProblemGauge>()
         .AddSingleton<LostSiloWatch>()
         .AddHostedService(provider => provider.GetRequiredService<LostSiloWatch>());
 

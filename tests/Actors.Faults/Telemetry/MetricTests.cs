@@ -11,7 +11,7 @@ public sealed class MetricTests
     private static readonly string[] LabelsAllowed =
     [
         "otel_scope_name", "le", "actors_entity_type", "answer", "code", "database", "definition", "event", "how", "mode", "outcome",
-        "reason", "status", "subscription", "table", "what",
+        "problem", "reason", "status", "subscription", "table", "what",
     ];
 
     private static readonly Lazy<Task<Metrics>> Loaded = new(LoadAsync);
@@ -27,8 +27,12 @@ public sealed class MetricTests
         var asked = expressions.SelectMany(one => Boards.MetricsOf(one.Expression).Select(name => (one.File, Name: name))).Distinct().ToList();
         Assert.True(asked.Select(one => one.Name).Distinct().Count() >= 45, $"only {asked.Count} names were read");
 
-        // This store was never backed up, and SQLite shows no transactions.
-        string[] absent = ["actors_store_backup_age_seconds", "actors_store_transaction_age_seconds"];
+        // This store was never backed up, SQLite shows no transactions, and a silo has no outbox.
+        string[] absent =
+        [
+            "actors_store_backup_age_seconds", "actors_store_transaction_age_seconds",
+            "actors_outbox_failed", "actors_outbox_age_seconds", "actors_outbox_unreachable",
+        ];
         Assert.Equal(absent, asked.Select(one => one.Name).Except(metrics.Names));
         Assert.DoesNotContain(metrics.Names, name => name.StartsWith("actors_", StringComparison.Ordinal) && !metrics.HasHelp(name));
     }
@@ -58,17 +62,18 @@ public sealed class MetricTests
         await SagasAsync(http);
         await http.SendAsync(HttpMethod.Get, $"/v1/locks/{Mark}", null, ("Sec-Fetch-Site", "cross-site"));
 
-        // One event of the feed, a first sweep, and the first measurement of the subscription that counts the shop's sales.
+        // One event of the feed, a first sweep, and the first measurements of the shop's subscription and of the problems.
         using (var feed = await http.GetAsync("/v1/events?after=", HttpCompletionOption.ResponseHeadersRead, Cancel))
         await using (var stream = await feed.Content.ReadAsStreamAsync(Cancel))
         {
             Assert.True(await stream.ReadAsync(new byte[1], Cancel) > 0);
         }
 
+        string[] late = ["actors_sweep_lag_seconds_count", "actors_subscription_lag_seconds", "actors_problems"];
         for (var tries = 0; ; tries++)
         {
             var metrics = new Metrics(await http.GetStringAsync("/metrics", Cancel));
-            if ((metrics.Names.Contains("actors_sweep_lag_seconds_count") && metrics.Names.Contains("actors_subscription_lag_seconds")) || tries == 60) return metrics;
+            if (late.All(metrics.Names.Contains) || tries == 60) return metrics;
             await Task.Delay(500, Cancel);
         }
     }

@@ -28,6 +28,7 @@ internal static class PublishedInstruments
 
         // A background service creates the store's gauges, and this one last.
         await Eventually.HoldsAsync(() => published.Any(instrument => instrument.Name == "actors.store.hold"));
+        await Eventually.HoldsAsync(() => published.Any(instrument => instrument.Name == "actors.problems"));
         return [.. published.Where(instrument => instrument.Meter.Name.StartsWith("Actors.", StringComparison.Ordinal))];
     }
 
