@@ -21,6 +21,10 @@ public static class ActorsConsoleEndpointRouteBuilderExtensions
     /// Maps the web console at /console. It shows locks, leaders, entities, sagas and events, and has the operators' actions. It has no data of its own:
     /// the browser calls the API, which must be mapped beside it, under the same prefix. <c>MapActors</c> maps both.
     /// </summary>
+    /// <remarks>
+    /// Authorization applies to the page. If it answers 401, as a bearer login does, the page is the body of that response, and asks for a
+    /// token. The scripts and styles, which are the same for everybody, need no login.
+    /// </remarks>
     /// <param name="endpoints">The application, or the group to which <c>MapActorsApi</c> maps the API.</param>
     /// <returns>Configures the endpoints of the console, for example with <c>RequireAuthorization</c>.</returns>
     /// <example>
@@ -33,13 +37,22 @@ public static class ActorsConsoleEndpointRouteBuilderExtensions
     public static IEndpointConventionBuilder MapActorsConsole(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        return endpoints.MapMethods("/console/{**file}", [HttpMethods.Get, HttpMethods.Head], Serve).ExcludeFromDescription();
+        return endpoints.MapMethods("/console/{**file}", [HttpMethods.Get, HttpMethods.Head], ServeAsync)
+            .WithMetadata(ConsoleLogin.Deferred)
+            .ExcludeFromDescription();
+    }
+
+    private static async Task<IResult> ServeAsync(HttpContext context, string? file)
+    {
+        if (file is not null) return Serve(context, file);
+
+        // All addresses are relative, so that they are right behind a proxy that adds or removes a prefix.
+        if (!context.Request.Path.Value!.EndsWith('/')) return Results.Redirect("console/");
+        return await ConsoleLogin.AuthorizeAsync(context).ConfigureAwait(false) ? Serve(context, file: null) : Results.Empty;
     }
 
     private static IResult Serve(HttpContext context, string? file)
     {
-        // All addresses are relative, so that they are right behind a proxy that adds or removes a prefix.
-        if (file is null && !context.Request.Path.Value!.EndsWith('/')) return Results.Redirect("console/");
         if (!ConsoleFile.All.TryGetValue(file ?? ConsoleFile.Page, out var found)) return Results.NotFound();
         var headers = context.Response.Headers;
         headers.ContentSecurityPolicy = ContentSecurityPolicy;
@@ -52,7 +65,10 @@ public static class ActorsConsoleEndpointRouteBuilderExtensions
         var compressed = found.Compressed.FirstOrDefault(
             form => accepted.Exists(encoding => encoding.Value.Equals(form.Encoding, StringComparison.OrdinalIgnoreCase)));
         if (compressed is not null) headers.ContentEncoding = compressed.Encoding;
-        var tag = new EntityTagHeaderValue($"\"{found.Tag}\"", isWeak: true);
+
+        // With a tag, a 401 could become a 304.
+        var isRefusal = context.Response.StatusCode == StatusCodes.Status401Unauthorized;
+        var tag = isRefusal ? null : new EntityTagHeaderValue($"\"{found.Tag}\"", isWeak: true);
         return Results.Bytes(compressed?.Content ?? found.Content, found.ContentType, entityTag: tag);
     }
 }

@@ -1,9 +1,10 @@
-import { ActionDialog, confirmAction } from './components/action-dialog.js';
+import { ActionDialog } from './components/action-dialog.js';
 import { Notification } from './components/feedback.js';
 import { Help } from './components/help.js';
 import { Icon, IconButton } from './components/icons.js';
 import { Search, title } from './components/search.js';
-import { connection, request } from './lib/api.js';
+import { Session } from './components/session.js';
+import { connection } from './lib/api.js';
 import { useData } from './lib/data.js';
 import { isLive, start } from './lib/events.js';
 import { openDialog } from './lib/keys.js';
@@ -105,45 +106,21 @@ const PageLink = ({ name, isCurrent, count = 0, status = '' }) => !useRefusal(ne
 
 /** Whether the page shows the current state. */
 function Connection() {
-  const { isConnected, isSignedIn, takesToken, lastResponse } = useObservable(connection);
+  const { isConnected, lastResponse } = useObservable(connection);
   const isOpen = useObservable(isLive);
   const isStreaming = useObservable(turn) === 'stream';
   const name = useData('/v1/cluster', 10).data?.clusterId;
-  const caller = useData('/v1/caller', 60).data;
   const otherTheme = useObservable(theme) === 'dark' ? 'Light theme' : 'Dark theme';
   const isCurrent = isOpen && isStreaming;
   const state = !isConnected ? 'disconnected' : isCurrent ? 'live' : 'connected';
   return html`<div class="connection">
     ${!isConnected && html`<p class="warning" role="alert">
       <strong>The server does not respond.</strong> This page shows the state at <${Time} at=${lastResponse} />.</p>`}
-    ${!isSignedIn && html`<p class="warning" role="alert">
-      <strong>You are not signed in.</strong> ${takesToken
-        ? html`<button type="button" onClick=${signIn}>Sign in</button>`
-        : html`<button type="button" onClick=${() => location.reload()}>Reload</button>`}</p>`}
-    ${caller?.expiresAt && html`<p class="caller"><span>${caller.name}</span>
-      <button type="button" onClick=${() => signOut()}>Sign out</button></p>`}
+    <${Session} />
     <p class="state"><span class=${`light ${state}`} /><span>${name}</span><small>${state}</small></p>
     <${IconButton} icon="theme" label=${otherTheme} onClick=${switchTheme} />
     <${IconButton} icon="help" label="Help" onClick=${() => openDialog.set('help')} />
   </div>`;
-}
-
-/** Exchanges a token for a cookie that ends after eight hours. */
-const signIn = () => confirmAction({
-  title: 'Sign in',
-  text: 'Enter a token of this cluster. Its owner can create one with `actors token create`.',
-  fields: html`<label>Token<input name="token" type="password" required autocomplete="current-password" autofocus /></label>`,
-  button: 'Sign in',
-  run: ({ token }) => changeSession('POST', { Authorization: `Bearer ${token.trim()}` }),
-  done: 'Signed in.',
-});
-
-const signOut = () => changeSession('DELETE');
-
-async function changeSession(method, headers) {
-  const response = await request(method, '/v1/caller/session', { headers, seconds: 10 });
-  if (!response.problem) location.reload();
-  return response;
 }
 
 start();

@@ -4,25 +4,46 @@ import { observable } from './observable.js';
 /** The address of the API. It is beside the console, under the same prefix. */
 export const root = new URL('..', location.href).href.slice(0, -1);
 
-/** Whether the server responds, when it last did, whether it accepts the user, and whether it would for a token. */
-export const connection = observable({ isConnected: true, lastResponse: Date.now(), isSignedIn: true, takesToken: false });
+/** Whether the server responds, when it last did, whether it accepts the user, and how it wants users to sign in, if it says so. */
+export const connection = observable({ isConnected: true, lastResponse: Date.now(), isSignedIn: true, login: undefined });
+
+// A browser that refuses cookies throws for its storage.
+const storage = navigator.cookieEnabled ? sessionStorage : undefined;
+const tokenKey = `actors-token ${root}`;
+
+/** The token for an application whose login sets no cookie. It lasts as long as the tab. */
+export const bearerToken = {
+  get: () => storage?.getItem(tokenKey),
+  set: token => storage?.setItem(tokenKey, token),
+  remove: () => storage?.removeItem(tokenKey),
+};
 
 const problems = {
-  401: { title: 'You are not signed in.', detail: 'Reload the page to sign in.' },
+  401: { title: 'You are not signed in.', detail: 'Sign in to continue.' },
   403: { title: 'You do not have permission.', detail: '' },
+  404: { title: 'The API was not found.', detail: 'The application must call MapActorsApi under the same prefix as MapActorsConsole.' },
 };
 
 /**
- * Sends a request to the API. The browser adds the cookie that it got when the user signed in.
+ * Sends a request to the API. The browser adds the cookie that it got when the user signed in, or this adds the bearer token.
  * @param {string} path Such as '/v1/locks'.
  * @param {RequestInit} [options]
  */
 export async function send(path, options) {
-  const response = await fetch(root + path, { cache: 'no-store', ...options });
+  const headers = new Headers(options?.headers);
+  const token = bearerToken.get();
+  if (token && !headers.has('Authorization')) headers.set('Authorization', `Bearer ${token}`);
+  const response = await fetch(root + path, { cache: 'no-store', ...options, headers });
   const isSignedIn = response.status !== 401;
-  const takesToken = response.headers.get('WWW-Authenticate') === 'Bearer';
-  connection.set({ isConnected: true, lastResponse: Date.now(), isSignedIn, takesToken });
+  connection.set({ isConnected: true, lastResponse: Date.now(), isSignedIn, login: loginOf(response.headers) });
   return response;
+}
+
+/** Returns 'token' or 'page'; or undefined, because applications that write their own 401 often say nothing. */
+function loginOf(headers) {
+  const challenge = headers.get('WWW-Authenticate');
+  if (/\bBearer\b/i.test(challenge ?? '')) return 'token';
+  return challenge || headers.has('Location') ? 'page' : undefined;
 }
 
 /**
@@ -44,7 +65,10 @@ export async function request(method, path, { headers, body, seconds }) {
   const { status } = response;
   if (status === 204 || status === 304) return { status };
   const data = parse(text, response.headers.get('Content-Type'));
-  if (data !== undefined) {
+
+  // The application's own login can refuse with any JSON.
+  const isForeign = (status === 401 || status === 403) && !data?.title;
+  if (data !== undefined && !isForeign) {
     return response.ok ? { status, data, text, etag: response.headers.get('ETag') } : { status, problem: data };
   }
 
