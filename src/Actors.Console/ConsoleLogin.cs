@@ -22,11 +22,17 @@ internal static class ConsoleLogin
     {
         if (context.RequestServices.GetService<IAuthorizationPolicyProvider>() is not { } policies) return true;
         var isAdmitted = false;
-        var authorization = new AuthorizationMiddleware(_ => Task.FromResult(isAdmitted = true), policies);
+        var authorization = new AuthorizationMiddleware(AdmitAsync, policies);
         var refusal = await CaptureBodyAsync(context, authorization.Invoke).ConfigureAwait(false);
         if (isAdmitted || context.Response.StatusCode == StatusCodes.Status401Unauthorized) return true;
         if (refusal.Length > 0) await context.Response.Body.WriteAsync(refusal, context.RequestAborted).ConfigureAwait(false);
         return false;
+
+        Task AdmitAsync(HttpContext _)
+        {
+            isAdmitted = true;
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>Runs the authorization for the endpoint as the application has declared it, and holds back what it writes.</summary>

@@ -1,11 +1,15 @@
 namespace Actors.Tests.Exceptions;
 
+[Alias("Actors.Tests.Exceptions.IEscapingGrain")]
 public interface IEscapingGrain : IGrainWithStringKey
 {
+    [Alias("ThrowSample")]
     Task ThrowSampleAsync(string name);
 
+    [Alias("Refuse")]
     Task RefuseAsync(ActorsErrorCode code);
 
+    [Alias("AcquireTwice")]
     Task AcquireTwiceAsync();
 }
 

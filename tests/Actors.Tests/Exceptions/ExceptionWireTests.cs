@@ -99,7 +99,7 @@ internal sealed class ForeignException(string message, Exception? inner = null) 
 [GenerateSerializer, Alias("Allowed.Alias")]
 internal sealed class AllowedException(string message) : Exception(message);
 
-[GenerateSerializer]
+[GenerateSerializer, Alias("Actors.Tests.Exceptions.DerivedException")]
 internal sealed class DerivedException(Refusal refusal, string tenant) : ActorsException(refusal)
 {
     [Id(0)]
