@@ -5,25 +5,25 @@ using Actors.Sagas;
 
 namespace Actors.Exceptions;
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class ActorsSetupConverter(IServiceProvider services) : ExceptionConverter<ActorsSetupException>(services)
 {
     protected override ActorsSetupException Create(ExceptionSurrogate sent) => new(sent.Message);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class JobFailedConverter(IServiceProvider services) : ExceptionConverter<JobFailedException>(services)
 {
     protected override JobFailedException Create(ExceptionSurrogate sent) => new(sent.Message);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class SagaDataConverter(IServiceProvider services) : ExceptionConverter<SagaDataException>(services)
 {
     protected override SagaDataException Create(ExceptionSurrogate sent) => new(sent.Message);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class MissingResultConverter(IServiceProvider services) : ExceptionConverter<MissingResultException>(services)
 {
     protected override ExceptionSurrogate Describe(MissingResultException exception) => new() { Step = exception.Step };
@@ -31,13 +31,13 @@ internal sealed class MissingResultConverter(IServiceProvider services) : Except
     protected override MissingResultException Create(ExceptionSurrogate sent) => new(sent.Step!, sent.Message);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class NotStartedConverter(IServiceProvider services) : ExceptionConverter<NotStartedException>(services)
 {
     protected override NotStartedException Create(ExceptionSurrogate sent) => new();
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class StepTargetConverter(IServiceProvider services) : ExceptionConverter<StepTargetException>(services)
 {
     protected override ExceptionSurrogate Describe(StepTargetException exception) => new() { IsMissing = exception.IsMissing };
@@ -45,7 +45,7 @@ internal sealed class StepTargetConverter(IServiceProvider services) : Exception
     protected override StepTargetException Create(ExceptionSurrogate sent) => new(sent.Message) { IsMissing = sent.IsMissing };
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class LoopListConverter(IServiceProvider services) : ExceptionConverter<LoopListException>(services)
 {
     protected override ExceptionSurrogate Describe(LoopListException exception) => new() { Code = exception.Code };
@@ -53,7 +53,7 @@ internal sealed class LoopListConverter(IServiceProvider services) : ExceptionCo
     protected override LoopListException Create(ExceptionSurrogate sent) => new(sent.Code!, sent.Message);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class UpgradeConverter(IServiceProvider services) : ExceptionConverter<UpgradeException>(services)
 {
     protected override ExceptionSurrogate Describe(UpgradeException exception) => new() { JsonPath = exception.Path };
@@ -61,7 +61,7 @@ internal sealed class UpgradeConverter(IServiceProvider services) : ExceptionCon
     protected override UpgradeException Create(ExceptionSurrogate sent) => new(sent.Message, sent.JsonPath!, sent.InnerStandIn!);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class MissingOffsetConverter(IServiceProvider services) : ExceptionConverter<MissingOffsetException>(services)
 {
     protected override ExceptionSurrogate Describe(MissingOffsetException exception) => new() { JsonPath = exception.Path };
@@ -69,7 +69,7 @@ internal sealed class MissingOffsetConverter(IServiceProvider services) : Except
     protected override MissingOffsetException Create(ExceptionSurrogate sent) => new(sent.JsonPath);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class HiddenSecretConverter(IServiceProvider services) : ExceptionConverter<HiddenSecretException>(services)
 {
     protected override ExceptionSurrogate Describe(HiddenSecretException exception) => new() { JsonPath = exception.Path };

@@ -1,8 +1,12 @@
+using System.Buffers;
 using System.Collections;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
+using Orleans.Serialization.Buffers;
+using Orleans.Serialization.Codecs;
 using Orleans.Serialization.Serializers;
 using Orleans.Serialization.TypeSystem;
+using Orleans.Serialization.WireProtocol;
 
 namespace Actors.Exceptions;
 
@@ -10,12 +14,27 @@ namespace Actors.Exceptions;
 /// Lets an exception leave a grain's silo. Orleans finds the derived classes in every process that refers to their assembly, so nobody
 /// has to register them.
 /// </summary>
-/// <remarks>A generated serializer would fail for an inner exception that Orleans does not allow, such as that of a database.</remarks>
-internal abstract class ExceptionConverter<TException>(IServiceProvider services) : IConverter<TException, ExceptionSurrogate>
+/// <remarks>
+/// A generated serializer would fail for an inner exception that Orleans does not allow, such as that of a database. The converter is also
+/// the codec, because the one that Orleans 10.4 makes from a converter throws for null, as in a member of an application's type.
+/// </remarks>
+internal abstract class ExceptionConverter<TException>(IServiceProvider services)
+    : IConverter<TException, ExceptionSurrogate>, IFieldCodec<TException>
     where TException : Exception
 {
     // Not resolved in the constructor, which the serializer calls while it looks for a codec.
     private Serializer Serializer => services.GetRequiredService<Serializer>();
+
+    private SurrogateCodec<TException, ExceptionSurrogate, ExceptionConverter<TException>> Codec => field ??= CreateCodec();
+
+    public void WriteField<TBufferWriter>(ref Writer<TBufferWriter> writer, uint fieldIdDelta, Type? expectedType, TException? value)
+        where TBufferWriter : IBufferWriter<byte>
+    {
+        if (value is null) ReferenceCodec.WriteNullReference(ref writer, fieldIdDelta);
+        else Codec.WriteField(ref writer, fieldIdDelta, expectedType, value);
+    }
+
+    public TException? ReadValue<TInput>(ref Reader<TInput> reader, Field field) => Codec.ReadValue(ref reader, field);
 
     public ExceptionSurrogate ConvertToSurrogate(in TException value) => Describe(value) with
     {
@@ -47,6 +66,12 @@ internal abstract class ExceptionConverter<TException>(IServiceProvider services
         var inner = InnerExceptions.TryRead(sent.Inner, Serializer) ?? sent.InnerStandIn;
         var codec = (ExceptionCodec)services.GetRequiredService<ICodecProvider>().GetCodec<Exception>();
         codec.SetBaseProperties(exception, sent.Message, sent.StackTrace, inner, sent.HResult, sent.Data);
+    }
+
+    private SurrogateCodec<TException, ExceptionSurrogate, ExceptionConverter<TException>> CreateCodec()
+    {
+        var codecs = services.GetRequiredService<ICodecProvider>();
+        return new(codecs.GetValueSerializer<ExceptionSurrogate>(), codecs.GetDeepCopier<ExceptionSurrogate>(), this);
     }
 
     private static Dictionary<object, object?>? DataOf(Exception exception)

@@ -18,7 +18,7 @@ internal abstract class RefusalConverter<TException>(IServiceProvider services) 
 }
 
 /// <summary>Also fills the base of an application's own derived exception.</summary>
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class ActorsExceptionConverter(IServiceProvider services)
     : RefusalConverter<ActorsException>(services), IPopulator<ActorsException, ExceptionSurrogate>
 {
@@ -32,7 +32,7 @@ internal sealed class ActorsExceptionConverter(IServiceProvider services)
         => new(sent.Refusal!) { AttemptUnanswered = sent.AttemptUnanswered, RefusedBy = sent.RefusedBy };
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class EntityRefusedConverter(IServiceProvider services) : RefusalConverter<EntityRefusedException>(services)
 {
     protected override ExceptionSurrogate Describe(EntityRefusedException exception)
@@ -42,14 +42,14 @@ internal sealed class EntityRefusedConverter(IServiceProvider services) : Refusa
         => new(sent.EntityType!, sent.EntityId!, sent.Refusal!) { AttemptUnanswered = sent.AttemptUnanswered };
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class UnexpectedItemConverter(IServiceProvider services) : RefusalConverter<UnexpectedItemException>(services)
 {
     protected override UnexpectedItemException Create(ExceptionSurrogate sent)
         => new(sent.Refusal!, sent.InnerStandIn!) { AttemptUnanswered = sent.AttemptUnanswered, RefusedBy = sent.RefusedBy };
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class SagaFailedConverter(IServiceProvider services) : ExceptionConverter<SagaFailedException>(services)
 {
     protected override ExceptionSurrogate Describe(SagaFailedException exception) => new() { Saga = exception.Saga };
@@ -57,7 +57,7 @@ internal sealed class SagaFailedConverter(IServiceProvider services) : Exception
     protected override SagaFailedException Create(ExceptionSurrogate sent) => new(sent.Saga!);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class OutageConverter(IServiceProvider services) : ExceptionConverter<OutageException>(services)
 {
     protected override ExceptionSurrogate Describe(OutageException exception) => new() { RetryAfter = exception.RetryAfter };
@@ -65,7 +65,7 @@ internal sealed class OutageConverter(IServiceProvider services) : ExceptionConv
     protected override OutageException Create(ExceptionSurrogate sent) => new(sent.Message, sent.RetryAfter);
 }
 
-[RegisterConverter]
+[RegisterConverter, RegisterSerializer]
 internal sealed class DeliveryConverter(IServiceProvider services) : ExceptionConverter<DeliveryException>(services)
 {
     protected override DeliveryException Create(ExceptionSurrogate sent) => new(sent.Message);

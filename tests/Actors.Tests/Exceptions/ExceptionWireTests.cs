@@ -39,6 +39,15 @@ public sealed class ExceptionWireTests
         Assert.Equal(ExceptionSamples.Show(sent), ExceptionSamples.Show(Services.GetRequiredService<DeepCopier>().Copy(sent)!));
     }
 
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void Null_arrives_in_the_place_of_every_exception(string name)
+    {
+        object sent = Array.CreateInstance(ExceptionSamples.Types[name], 1);
+
+        Assert.Equal(sent, Serializer.Deserialize<object>(Serializer.SerializeToArray(sent)));
+    }
+
     [Fact]
     public void An_inner_exception_that_Orleans_does_not_allow_arrives_as_text()
     {
@@ -76,6 +85,18 @@ public sealed class ExceptionWireTests
         Assert.Equal((ActorsErrorCode.LockHeld, Held.Detail, "acme"), (received.Code, received.Message, received.Tenant));
     }
 
+    [Fact]
+    public void A_member_of_an_applications_type_can_hold_an_exception_or_null()
+    {
+        Outcome[] sent = [new(null), new(new ActorsException(Held))];
+
+        var received = Serializer.Deserialize<Outcome[]>(Serializer.SerializeToArray(sent))!;
+        var copied = Services.GetRequiredService<DeepCopier>().Copy(sent)!;
+
+        Assert.Equal([null, ActorsErrorCode.LockHeld], received.Select(outcome => outcome.Error?.Code));
+        Assert.Equal([null, ActorsErrorCode.LockHeld], copied.Select(outcome => outcome.Error?.Code));
+    }
+
     // That codec is all that 0.6.0 has for them, if its application lists "Actors" among the supported namespaces.
     [Fact]
     public void Orleans_own_codec_reads_the_type_and_the_message()
@@ -93,6 +114,9 @@ public sealed class ExceptionWireTests
 
     private sealed record Tenant(string Name);
 }
+
+[GenerateSerializer, Alias("Actors.Tests.Exceptions.Outcome")]
+internal sealed record Outcome(ActorsException? Error);
 
 internal sealed class ForeignException(string message, Exception? inner = null) : Exception(message, inner);
 
