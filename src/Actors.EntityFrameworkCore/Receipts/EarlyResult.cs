@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Actors.Contracts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.Logging;
