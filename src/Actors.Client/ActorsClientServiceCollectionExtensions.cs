@@ -38,6 +38,7 @@ public static class ActorsClientServiceCollectionExtensions
         services.AddHostedService<SessionCloser>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IIncomingGrainCallFilter, BlockingRequest.CallFilter>());
         GlobalLimiterSetup.Register(services);
 
         // A tracer provider that was built outside the host could not add the filter itself.
@@ -66,7 +67,6 @@ public static class ActorsClientServiceCollectionExtensions
         calls.Stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
         var lifetime = provider.GetService<OrleansLifetime>();
         calls.Lifetime = () => lifetime;
-        calls.GrainContexts = provider.GetService<IGrainContextAccessor>();
         calls.Logger = provider.GetService<ILogger<ActorsClient>>() ?? calls.Logger;
         return calls;
     }

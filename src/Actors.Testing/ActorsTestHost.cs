@@ -227,7 +227,6 @@ public sealed class ActorsTestHost : IAsyncDisposable
         {
             Grains = () => _callingNode.Value ?? _grains ?? own,
             Lifetime = () => _callingLifetime.Value,
-            GrainContexts = held.GrainContexts,
         };
         return new ActorsClient(_calls, held, time);
     }

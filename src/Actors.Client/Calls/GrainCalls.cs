@@ -51,9 +51,6 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// <summary>Gets the exceptions of the application's code that the client runs in the background.</summary>
     internal ILogger Logger { get; set; } = NullLogger.Instance;
 
-    /// <summary>Tells in which grain the calling code runs. Null in a process without a silo.</summary>
-    internal IGrainContextAccessor? GrainContexts { get; set; }
-
     /// <summary>Limits the new work of this process.</summary>
     internal Admission Admission { get; init; } = new(options.Value, TimeProvider.System);
 

@@ -5,7 +5,6 @@ namespace Actors.Entities;
 [GenerateSerializer, Alias("Actors.Entities.BatchOutcome`1")]
 public sealed class BatchOutcome<T>
 {
-    // Orleans fails to write null for a member whose declared type has a converter, as ActorsException has.
     [Id(0)]
     private readonly Exception? _error;
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Actors.Calls;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
@@ -29,12 +30,12 @@ public sealed class JobHandle
     /// </exception>
     public async Task<JobDescription> WaitAsync(CancellationToken cancellationToken = default)
     {
-        if (Saga.FindWaitingGrain() is not { } grain) return await ObserveStopAsync(cancellationToken).ConfigureAwait(false);
+        if (BlockingRequest.BlockedGrain is null) return await ObserveStopAsync(cancellationToken).ConfigureAwait(false);
 
         // The observers of a process share their calls, so the grain needs a call of its own to say that it waits.
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var stop = ObserveStopAsync(over.Token);
-        var search = FindDeadlockAsync(grain, over.Token);
+        var search = FindDeadlockAsync(over.Token);
         try
         {
             await Task.WhenAny(stop, search).ConfigureAwait(false);
@@ -97,11 +98,11 @@ public sealed class JobHandle
             .ConfigureAwait(false);
 
     /// <summary>Returns null if the job ends without a deadlock.</summary>
-    private async Task<Refusal?> FindDeadlockAsync(GrainId grain, CancellationToken cancellationToken)
+    private async Task<Refusal?> FindDeadlockAsync(CancellationToken cancellationToken)
     {
         // Only an observer waits for a job that does not exist yet.
         await ObserveAsync(cancellationToken).FirstAsync(cancellationToken).ConfigureAwait(false);
-        return (await Saga.AwaitEndOrDeadlockAsync(grain, cancellationToken).ConfigureAwait(false)).Deadlock;
+        return (await Saga.AwaitEndOrDeadlockAsync(cancellationToken).ConfigureAwait(false)).Deadlock;
     }
 
     private async Task<JobDescription> AsJobAsync(Task<SagaDescription> call)

@@ -48,7 +48,7 @@ public sealed class SagaHandle
     /// </exception>
     public async Task<SagaDescription> ResultAsync(CancellationToken cancellationToken = default)
     {
-        var done = await AwaitEndOrDeadlockAsync(FindWaitingGrain(), cancellationToken).ConfigureAwait(false);
+        var done = await AwaitEndOrDeadlockAsync(cancellationToken).ConfigureAwait(false);
         if (done.Deadlock is { } deadlock) throw new ActorsException(deadlock);
 
         var saga = done.Saga;
@@ -59,7 +59,6 @@ public sealed class SagaHandle
     public async Task<SagaDescription> WaitAsync(TimeSpan wait, CancellationToken cancellationToken = default)
     {
         // This wait ends by itself, so it does not throw for a deadlock. The saga's error still explains it.
-        if (FindWaitingGrain() is { } grain) WaitingGrain.Enter(grain);
         var started = _time.GetTimestamp();
         while (true)
         {
@@ -182,13 +181,9 @@ public sealed class SagaHandle
             ActorsErrorCode.NotFound, $"The saga '{Definition}/{Id}' does not exist, or the service does not have the definition that it was started with."));
     }
 
-    /// <summary>Call it before the first await, after which the code no longer runs in the caller's grain.</summary>
-    internal GrainId? FindWaitingGrain() => WaitingGrain.Of(_calls.GrainContexts?.GrainContext);
-
     /// <summary>Returns when the saga has ended, or its reply has a <see cref="SagaReply.Done.Deadlock"/>.</summary>
-    internal async Task<SagaReply.Done> AwaitEndOrDeadlockAsync(GrainId? waitingGrain, CancellationToken cancellationToken)
+    internal async Task<SagaReply.Done> AwaitEndOrDeadlockAsync(CancellationToken cancellationToken)
     {
-        if (waitingGrain is { } grain) WaitingGrain.Enter(grain);
         while (true)
         {
             var done = await AwaitAsync(Slice, cancellationToken).ConfigureAwait(false);
@@ -213,7 +208,13 @@ public sealed class SagaHandle
     }
 
     private async Task<SagaReply.Done> AwaitAsync(TimeSpan slice, CancellationToken cancellationToken)
-        => Accept(await _calls.ReadAsync(attempt => Grain.AwaitAsync(slice, attempt), cancellationToken, slice).ConfigureAwait(false));
+    {
+        if (BlockingRequest.BlockedGrain is { } grain) WaitingGrain.Enter(grain);
+        var reply = await _calls.ReadAsync(attempt => Grain.AwaitAsync(slice, attempt), cancellationToken, slice).ConfigureAwait(false);
+
+        // If the request has ended meanwhile, this wait was in the background, and something else has kept the grain busy.
+        return BlockingRequest.BlockedGrain is null ? Accept(reply) with { Deadlock = null } : Accept(reply);
+    }
 
     private static SagaReply.Done Accept(SagaReply reply)
         => reply is SagaReply.Refused refused ? throw new ActorsException(refused.Refusal) : (SagaReply.Done)reply;

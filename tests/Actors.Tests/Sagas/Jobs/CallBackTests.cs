@@ -40,6 +40,28 @@ public sealed class CallBackTests(CallBackTests.Node node) : IClassFixture<CallB
     }
 
     [Fact]
+    public async Task The_wait_fails_also_in_a_library_that_leaves_the_grains_scheduler()
+    {
+        var waiting = node.Host.Grains.GetGrain<IBuyerGrain>("library").BuyAsync("library");
+
+        Assert.StartsWith("Deadlock: A grain of the type 'buyer' " + Explanation, await EndOf(waiting), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_wait_in_the_background_goes_on_while_another_request_keeps_the_grain_busy()
+    {
+        var buyer = node.Host.Grains.GetGrain<IBuyerGrain>("background");
+        await buyer.BuyAsync("background");
+        var saga = Actors.Sagas.Get<BuyByService>("background");
+        await Eventually.HoldsAsync(async () => (await saga.HistoryAsync(Cancel)).Any(entry => entry.Code == "timeout"));
+
+        node.Calls.GetOrAdd("background", _ => new TaskCompletionSource()).SetResult();
+
+        await EndOf(saga.ResultAsync(Cancel));
+        Assert.Equal("Completed", await EndOf(buyer.BuyAsync("outcome")));
+    }
+
+    [Fact]
     public async Task The_wait_for_a_job_fails_when_orleans_gives_up_its_call()
     {
         var waiting = node.Host.Grains.GetGrain<IBuyerGrain>("job").BuyAsync("job");
@@ -168,11 +190,14 @@ internal interface IOpenBuyerGrain : IGrainWithStringKey
 [GrainType("buyer")]
 internal sealed class BuyerGrain(ActorsClient actors, ConcurrentDictionary<string, TaskCompletionSource> calls) : Grain, IBuyerGrain
 {
+    private Task<SagaDescription>? _background;
+
     public async Task<string> BuyAsync(string way)
     {
         var id = this.GetPrimaryKeyString();
         try
         {
+            if (way == "outcome") return $"{(await _background!).Status}";
             if (way == "job")
             {
                 var job = await actors.Jobs.EnqueueAsync(new CallBackTests.Invoice(), new JobOptions { Id = id });
@@ -182,11 +207,18 @@ internal sealed class BuyerGrain(ActorsClient actors, ConcurrentDictionary<strin
             var definition = way switch
             {
                 "interleaved" => "buy-slowly",
-                "service" => "buy-by-service",
+                "service" or "background" => "buy-by-service",
                 _ => "buy-by-grain",
             };
             var saga = (await actors.Sagas.StartAsync(definition, id, "{}")).Handle;
             if (way == "limited") return await WaitForSecondFailureAsync(saga);
+            if (way == "background")
+            {
+                _background = saga.ResultAsync();
+                return "Started";
+            }
+
+            if (way == "library") return $"{(await Task.Run(() => saga.ResultAsync())).Status}";
             return $"{(await saga.ResultAsync()).Status}";
         }
         catch (ActorsException exception)
@@ -195,7 +227,7 @@ internal sealed class BuyerGrain(ActorsClient actors, ConcurrentDictionary<strin
         }
     }
 
-    public Task ConfirmAsync() => Task.CompletedTask;
+    public Task ConfirmAsync() => _background is null ? Task.CompletedTask : ConfirmSlowlyAsync();
 
     public Task ConfirmQuicklyAsync() => Task.CompletedTask;
 
