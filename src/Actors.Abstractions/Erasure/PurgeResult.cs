@@ -18,7 +18,8 @@ public sealed record PurgeResult([property: Id(0)] long Purged, [property: Id(1)
 
     /// <summary>
     /// After <c>StopAndPurgeAsync</c>, where data of the tenant can remain although <see cref="Unfinished"/> is 0. "entity/customer" is an
-    /// entity type that has entities, but had none with the tag. "outbox/Shop.ShopDb" is an outbox with failed messages of any tenant.
+    /// entity type with entities that have no tenant's tag, among its first 1,000. "outbox/Shop.ShopDb" is an outbox with failed messages
+    /// of any tenant.
     /// </summary>
     public ImmutableArray<string> NotReached
     {

@@ -39,8 +39,8 @@ internal static class PurgeVerbs
 
     private static string ExplainUnreached(string place) => place.Split('/', 2) switch
     {
-        ["entity", var type] => $"No entity of the type '{type}' had the tag. If some belong to it, erase them with 'actors entity purge'.",
-        ["outbox", var name] => $"The outbox '{name}' has failed messages. Drop those that belong to the tag, or a retry starts its work.",
+        ["entity", var type] => $"Entities of the type '{type}' have no such tag. If some belong to it, use 'actors entity purge'.",
+        ["outbox", var name] => $"The outbox '{name}' may have failed messages. Drop those of the tag, or a retry starts its work.",
         _ => $"The purge has not reached '{place}'.",
     };
 

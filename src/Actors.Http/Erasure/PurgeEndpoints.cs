@@ -69,7 +69,7 @@ internal static class PurgeEndpoints
     /// <param name="Purged">The number of records that existed, such as sagas.</param>
     /// <param name="Unfinished">The number of records that match, but are left because a saga or a job has not ended.</param>
     /// <param name="NotReached">
-    /// Only for a tag: where data can remain that is not counted. "entity/{type}" has entities, but had none with the tag.
+    /// Only for a tag: where data can remain that is not counted. "entity/{type}" has entities without a tag of this kind.
     /// "outbox/{name}" has failed messages.
     /// </param>
     internal sealed record PurgedBody(

@@ -9,15 +9,14 @@ namespace Actors.Erasure;
 /// <summary>Finds the places where the purge of a tag can leave data without counting it.</summary>
 internal sealed class UnreachedData(StoreListings store, EntityRegistry entities, IGrainFactory grains)
 {
-    /// <summary>Call it before the first entity is purged, because a purged entity has no tags.</summary>
     internal async Task<ImmutableArray<string>> FindAsync(string tag, CancellationToken cancellationToken)
     {
+        // "tenant:" of "tenant:acme". An entity with such a tag is known to be this tenant's or another's.
+        var prefix = tag[..(tag.IndexOf(':', StringComparison.Ordinal) + 1)];
         List<string> places = [];
         foreach (var kind in entities.TypeNamesOfUsers.Select(EntityAttribute.KindOf))
         {
-            var present = new RecordQuery { Kind = kind, Status = EntityState.Present, CountMax = 1 };
-            if (await ExistsAsync(present with { Tag = tag }, cancellationToken)) continue;
-            if (await ExistsAsync(present, cancellationToken)) places.Add(kind);
+            if (await HasUntaggedAsync(kind, prefix, cancellationToken)) places.Add(kind);
         }
 
         // A failed message waits for an operator, whose retry would start the tenant's work again.
@@ -27,6 +26,18 @@ internal sealed class UnreachedData(StoreListings store, EntityRegistry entities
         return [.. places.Order(StringComparer.Ordinal)];
     }
 
-    private async Task<bool> ExistsAsync(RecordQuery query, CancellationToken cancellationToken)
-        => await store.AskAsync(one => one.CountAsync(query, cancellationToken)) > 0;
+    /// <summary>Examines one page, because no index has the entities that lack a tag.</summary>
+    private async Task<bool> HasUntaggedAsync(string kind, string prefix, CancellationToken cancellationToken)
+    {
+        var query = new RecordQuery
+        {
+            Kind = kind,
+            Status = EntityState.Present,
+            Limit = RecordQuery.LimitMax,
+            BytesMax = RecordPage.BytesMax,
+            EmptiesUndecryptable = true,
+        };
+        var page = await store.AskAsync(one => one.PageAsync(query, cancellationToken));
+        return page.Records.Any(entity => !entity.Tags.Any(tag => tag.StartsWith(prefix, StringComparison.Ordinal)));
+    }
 }

@@ -51,7 +51,7 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
     }
 
     [Fact]
-    public async Task The_result_names_the_entity_types_of_which_it_has_found_none()
+    public async Task The_result_names_only_the_entity_types_with_untagged_entities()
     {
         await Actors.Entities.Get<Counter>("untagged").ExecuteAsync(new Counter.Add(1), null, Cancel);
         await PutDocumentAsync("untagged");
@@ -66,7 +66,18 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
 
         using var response = await node.Host.Http.PostAsync("/v1/tags/untagged/purge", content: null, Cancel);
         var body = JsonElement.Parse(await response.Content.ReadAsStringAsync(Cancel));
-        Assert.Equal("""["entity/counter","entity/document"]""", body.GetProperty("notReached").GetRawText());
+        Assert.Equal("""["entity/counter"]""", body.GetProperty("notReached").GetRawText());
+    }
+
+    [Fact]
+    public async Task The_result_names_a_type_of_which_only_some_entities_have_a_tenants_tag()
+    {
+        await PutDocumentAsync("tenant:late");
+        await PutDocumentAsync("color:red");
+
+        var result = await Actors.StopAndPurgeAsync("tenant:late", cancellationToken: Cancel);
+
+        Assert.Contains("entity/document", result.NotReached);
     }
 
     [Fact]
@@ -136,7 +147,7 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
         var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors tag purge tenant:command --reason Left; echo \"exit $?\"");
 
         Assert.Contains("Records that still have the tag: 2.", output, StringComparison.Ordinal);
-        Assert.Contains("Warning: No entity of the type 'counter' had the tag.", output, StringComparison.Ordinal);
+        Assert.Contains("Warning: Entities of the type 'counter' have no such tag.", output, StringComparison.Ordinal);
         Assert.Contains("exit 1", output, StringComparison.Ordinal);
     }
 
