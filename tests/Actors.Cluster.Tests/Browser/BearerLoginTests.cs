@@ -45,7 +45,7 @@ public sealed class BearerLoginTests
     }
 
     /// <param name="cluster">The silos.</param>
-    /// <param name="isCustomized">Whether the application gives its users rights, and writes its own 401 without a challenge.</param>
+    /// <param name="isCustomized">Whether it gives its users rights, buffers responses, and writes a 401 without a challenge.</param>
     private static async Task<WebApplication> StartAsync(SiloCluster cluster, bool isCustomized)
     {
         var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0"]);
@@ -59,6 +59,7 @@ public sealed class BearerLoginTests
             if (isCustomized) jwt.Events = new JwtBearerEvents { OnChallenge = RefuseAsync };
         });
         var application = builder.Build();
+        if (isCustomized) application.Use(BufferAsync);
         application.MapGroup("/jobs").RequireAuthorization().MapActorsApi();
         application.MapGroup("/jobs").RequireAuthorization().MapActorsConsole();
         application.MapGroup("/alone").MapActorsConsole();
@@ -66,10 +67,27 @@ public sealed class BearerLoginTests
         return application;
     }
 
+    /// <summary>Holds each response until it is complete, as an audit does, unless the request asks for a stream.</summary>
+    private static async Task BufferAsync(HttpContext context, RequestDelegate next)
+    {
+        if (context.Request.Headers.Accept == "text/event-stream")
+        {
+            await next(context);
+            return;
+        }
+
+        var body = context.Response.Body;
+        using var buffer = new MemoryStream();
+        context.Response.Body = buffer;
+        await next(context);
+        context.Response.Body = body;
+        if (buffer.Length > 0) await body.WriteAsync(buffer.ToArray(), context.RequestAborted);
+    }
+
     private static Task RefuseAsync(JwtBearerChallengeContext challenge)
     {
         challenge.HandleResponse();
         challenge.Response.StatusCode = StatusCodes.Status401Unauthorized;
-        return challenge.Response.WriteAsJsonAsync(new { error = "Unauthorized" });
+        return challenge.Response.WriteAsJsonAsync(new { title = "UnauthorizedException", traceId = "1" });
     }
 }

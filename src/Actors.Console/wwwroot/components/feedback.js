@@ -17,7 +17,7 @@ export const Notification = () => html`<div class="notification" role="status">$
 /** A problem document of the API. */
 export const Problem = ({ problem }) => problem && html`<div class="problem" role="alert">
   <strong>${problem.title}</strong> <span>${problem.detail}</span>
-  ${problem.traceId && html`<small>Code ${problem.code}, trace id <code>${problem.traceId}</code></small>`}
+  ${problem.traceId && html`<small>${problem.code ? `Code ${problem.code}, trace id` : 'Trace id'} <code>${problem.traceId}</code></small>`}
 </div>`;
 
 /** Appears only if loading takes noticeably long. */

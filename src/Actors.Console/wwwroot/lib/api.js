@@ -67,7 +67,7 @@ export async function request(method, path, { headers, body, seconds }) {
   const data = parse(text, response.headers.get('Content-Type'));
 
   // The application's own login can refuse with any JSON.
-  const isForeign = (status === 401 || status === 403) && !data?.title;
+  const isForeign = (status === 401 || status === 403) && !data?.code;
   if (data !== undefined && !isForeign) {
     return response.ok ? { status, data, text, etag: response.headers.get('ETag') } : { status, problem: data };
   }

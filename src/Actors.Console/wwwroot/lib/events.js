@@ -40,7 +40,9 @@ export async function followEvents({ after, ...filter }, onEvents, signal, onSta
   /** Reads from one connection, and returns how long to wait before the next. */
   async function connect(ended) {
     try {
-      const response = await send(`/v1/events${query({ ...filter, after })}`, { signal: ended });
+      // An application's middleware that buffers responses tells a stream by this header.
+      const headers = { Accept: 'text/event-stream' };
+      const response = await send(`/v1/events${query({ ...filter, after })}`, { headers, signal: ended });
 
       // The server no longer has the event after which to continue.
       if (response.status === 410) after = latest;
