@@ -100,7 +100,7 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string bo
     {
         { Sends.IsEmpty: true } => null,
         { Refusal: not null } => "It refuses the command, and so cannot send or start anything. Return Update(State, ...) instead.",
-        { Change: HandlerChange.Keep } => "It sends a command or starts a saga without a change. Return Update(State, ...) with the send.",
+        { Change: HandlerChange.Keep } => "It has a send or a job without a change. Return Update(State, ...) with it.",
         _ => null,
     };
 
