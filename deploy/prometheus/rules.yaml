@@ -357,7 +357,7 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: An outbox has failed messages, or had some when its application last answered.
+          summary: An outbox has failed messages, had some when its application last answered, or cannot read a tenant's database.
           description: Their jobs and sagas have not started. Run 'actors outbox list', then retry or drop each.
 
   # The processes of your application export these metrics, also while they cannot reach the cluster.

@@ -35,8 +35,12 @@ internal interface IOutboxProcess : IGrainObserver
 /// <summary>What a process knows about its outbox.</summary>
 /// <param name="Outbox">The name, which all instances of the application share.</param>
 /// <param name="Failed">The number of failed messages.</param>
+/// <param name="Unreadable">The number of its tenants' databases that cannot be read.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Outboxes.OutboxReport")]
-internal sealed record OutboxReport([property: Id(0)] string Outbox, [property: Id(1)] long Failed);
+internal sealed record OutboxReport([property: Id(0)] string Outbox, [property: Id(1)] long Failed, [property: Id(2)] int Unreadable = 0)
+{
+    internal bool NeedsAttention => Failed > 0 || Unreadable > 0;
+}
 
 /// <summary>An operator's action on a failed message.</summary>
 /// <param name="Outbox">The outbox's name.</param>

@@ -19,6 +19,18 @@ internal sealed record OutboxDescription(
 internal sealed record OutboxFailures([property: Id(0)] long Count, [property: Id(1)] FailedMessage[] Oldest)
 {
     internal const int ListedMax = 100;
+
+    [Id(2)]
+    private readonly string[]? _unreadable;
+
+    /// <summary>What cannot be read, such as "the database of the tenant 'acme'". Its failed messages are not listed.</summary>
+    public string[] Unreadable
+    {
+        get => _unreadable ?? [];
+        init => _unreadable = value;
+    }
+
+    internal bool NeedsAttention => Count > 0 || Unreadable.Length > 0;
 }
 
 /// <summary>A message whose last attempt has failed. Its body never leaves the application.</summary>
@@ -35,4 +47,13 @@ internal sealed record FailedMessage(
     [property: Id(2)] string Name,
     [property: Id(3)] int Attempts,
     [property: Id(4)] string Code,
-    [property: Id(5)] string? Detail);
+    [property: Id(5)] string? Detail)
+{
+    /// <summary>The only tenant that has its database, or null.</summary>
+    [Id(6)]
+    public string? Tenant { get; init; }
+
+    /// <summary>The context of its sender; null if that was empty.</summary>
+    [Id(7)]
+    public ActorsContext? Context { get; init; }
+}

@@ -10,6 +10,9 @@ internal static class OutboxCommand
 {
     private const string Actions = "POST /outboxes/{OUTBOX}/messages/{ID}/actions";
 
+    /// <summary>Shown only if a message has them.</summary>
+    private static readonly string[] SenderColumns = ["tenant", "context"];
+
     private static readonly Part Why = new(Place.Text, "reason", "Why, for the application's log.");
 
     private static readonly Noun Noun = new(
@@ -36,7 +39,7 @@ internal static class OutboxCommand
         var outboxes = answer["items"]!.AsArray().OfType<JsonNode>().ToList();
         var rows = outboxes.SelectMany(RowsOf).ToList();
         if (printer.Json) printer.Write(answer);
-        else if (rows.Count > 0) printer.WriteRows(rows, Noun.Columns);
+        else if (rows.Count > 0) printer.WriteRows(rows, ColumnsOf(rows));
         else if (outboxes.Count == 0) Messages.Write("No outbox has reported a failed message.");
 
         foreach (var outbox in outboxes)
@@ -44,10 +47,16 @@ internal static class OutboxCommand
             var (failed, listed) = (outbox["failed"]!.GetValue<long>(), outbox["messages"]!.AsArray().Count);
             if (!OutboxHealth.IsAnswering(outbox)) Messages.Write($"{OutboxHealth.DescribeSilence(outbox)} {OutboxHealth.SilenceAdvice}");
             else if (failed > listed) Messages.Write($"The outbox '{outbox["name"]}' has {failed} failed messages. {listed} are listed.");
+
+            if (OutboxHealth.DescribeUnreadable(outbox) is { } unreadable) Messages.Write($"{unreadable} {OutboxHealth.UnreadableAdvice}");
         }
 
-        return outboxes.TrueForAll(OutboxHealth.IsAnswering) ? ExitCodes.Done : ExitCodes.Unavailable;
+        var isComplete = outboxes.TrueForAll(outbox => OutboxHealth.IsAnswering(outbox) && outbox["unreadable"] is null);
+        return isComplete ? ExitCodes.Done : ExitCodes.Unavailable;
     }
+
+    private static string ColumnsOf(List<JsonNode> rows)
+        => string.Join(' ', SenderColumns.Where(column => rows.Exists(row => row[column] is not null)).Prepend(Noun.Columns));
 
     private static IEnumerable<JsonNode> RowsOf(JsonNode outbox)
     {

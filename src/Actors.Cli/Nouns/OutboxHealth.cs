@@ -10,6 +10,10 @@ internal static class OutboxHealth
 {
     internal const string SilenceAdvice = "Start its application. If that runs, see its log, and check its database.";
 
+    internal const string UnreadableAdvice = "Messages wait there, and failed ones are not listed. The application's log has the cause.";
+
+    private const int UnreadableShownMax = 10;
+
     /// <summary>A retry would get the same refusal.</summary>
     private static readonly string[] FinalCodes =
         ["saga-id-taken", "saga-input-differs", "purged", "signal-refused", "saga-not-cancellable"];
@@ -22,7 +26,7 @@ internal static class OutboxHealth
         try
         {
             var answer = await ReadAsync(api, cancellationToken).ConfigureAwait(false);
-            return [.. answer["items"]!.AsArray().OfType<JsonNode>().Select(Explain)];
+            return [.. answer["items"]!.AsArray().OfType<JsonNode>().SelectMany(Explain)];
         }
         catch (ApiException refusal) when (refusal.Code == "not-found")
         {
@@ -37,11 +41,24 @@ internal static class OutboxHealth
         => $"The outbox '{outbox["name"]}' does not answer. "
             + $"At {outbox["reportedAt"]!.GetValue<DateTimeOffset>():u}, it had failed messages: {outbox["failed"]}.";
 
-    private static Finding Explain(JsonNode outbox)
+    /// <summary>Returns null if the outbox can read all of its tenants' databases.</summary>
+    internal static string? DescribeUnreadable(JsonNode outbox)
     {
-        if (!IsAnswering(outbox)) return new Finding(Alert.OutboxNeedsOperator, DescribeSilence(outbox), SilenceAdvice);
+        if (outbox["unreadable"] is not JsonArray { Count: > 0 } places) return null;
+        var more = places.Count > UnreadableShownMax ? $", and {places.Count - UnreadableShownMax} more" : "";
+        return $"The outbox '{outbox["name"]}' cannot read {string.Join(", ", places.Take(UnreadableShownMax))}{more}.";
+    }
 
-        var oldest = outbox["messages"]![0]!;
+    private static IEnumerable<Finding> Explain(JsonNode outbox)
+    {
+        if (!IsAnswering(outbox)) yield return new Finding(Alert.OutboxNeedsOperator, DescribeSilence(outbox), SilenceAdvice);
+        else if (DescribeUnreadable(outbox) is { } text) yield return new Finding(Alert.OutboxNeedsOperator, text, UnreadableAdvice);
+
+        if (outbox["messages"]!.AsArray() is [{ } oldest, ..]) yield return ExplainFailures(outbox, oldest);
+    }
+
+    private static Finding ExplainFailures(JsonNode outbox, JsonNode oldest)
+    {
         var text = $"The outbox '{outbox["name"]}' has failed messages: {outbox["failed"]}. "
             + $"The oldest, to '{oldest["target"]}', has failed with '{oldest["code"]}'. {oldest["detail"]}";
         if (FinalCodes.Contains($"{oldest["code"]}"))

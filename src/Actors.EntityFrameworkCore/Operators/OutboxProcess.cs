@@ -5,24 +5,35 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Answers operators' requests for one outbox. A silo may not know a database's exceptions, so they stay in this log.</summary>
-internal sealed partial class OutboxProcess<TContext>(Outbox<TContext> outbox, Func<OutboxCensus?> census, ILogger logger) : IOutboxProcess
+internal sealed partial class OutboxProcess<TContext>(Outbox<TContext> outbox, IOutboxShards shards, ILogger logger) : IOutboxProcess
     where TContext : DbContext
 {
+    /// <summary>Leaves time to send what the other tenants' databases have answered.</summary>
+    private static readonly TimeSpan ListTimeout = OutboxRules.AnswerTimeout - TimeSpan.FromSeconds(1);
+
     public async Task<OutboxFailures?> ListAsync(CancellationToken cancellationToken)
     {
-        var messages = await TryAsync(deadline => outbox.ListFailedAsync(OutboxFailures.ListedMax, deadline)).ConfigureAwait(false);
-        if (messages is null) return null;
+        using var giveUp = new CancellationTokenSource(ListTimeout);
+        var failed = await TryAsync(_ => shards.ListFailedAsync(OutboxFailures.ListedMax, giveUp.Token)).ConfigureAwait(false);
+        if (failed is null) return null;
 
         // The census is some seconds old, so it counts only what the list cannot.
-        var counted = messages.Count < OutboxFailures.ListedMax ? 0 : census()?.Failed ?? 0;
-        return new OutboxFailures(Math.Max(messages.Count, counted), [.. messages.Select(Describe)]);
+        var counted = failed.IsCut ? shards.Status.Census?.Failed ?? 0 : 0;
+        return new OutboxFailures(Math.Max(failed.Messages.Count, counted), [.. failed.Messages.Select(Describe)])
+        {
+            Unreadable = [.. failed.Unreadable.Union(shards.Unreadable)],
+        };
     }
 
     public Task<OutboxOutcome> ActAsync(ActOnOutbox action, CancellationToken cancellationToken)
         => TryAsync(deadline => CarryOutAsync(action, deadline));
 
     private static FailedMessage Describe(OutboxMessage message)
-        => new(message.Id, message.Target, message.Name, message.Attempts, message.ErrorCode ?? "", message.ErrorDetail);
+        => new(message.Id, message.Target, message.Name, message.Attempts, message.ErrorCode ?? "", message.ErrorDetail)
+        {
+            Tenant = message.Tenant,
+            Context = message.Context.Count > 0 ? message.Context : null,
+        };
 
     private async Task<OutboxOutcome> CarryOutAsync(ActOnOutbox action, CancellationToken cancellationToken)
     {

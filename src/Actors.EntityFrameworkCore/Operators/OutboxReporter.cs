@@ -31,6 +31,9 @@ internal sealed partial class OutboxReporter(
     private long? _counted;
     private long _failedAt;
 
+    /// <summary>Returns how many of the tenants' databases cannot be read. They can have failed messages that nobody has counted.</summary>
+    internal Func<int> CountUnreadable { get; init; } = static () => 0;
+
     private bool HasRecentFailure
     {
         get
@@ -46,8 +49,11 @@ internal sealed partial class OutboxReporter(
         var census = () => outbox.Shards.Status.Census;
         var logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
         var name = OutboxRules.NameOf(provider.GetService<IHostEnvironment>()?.ApplicationName, typeof(TContext).Name);
-        var process = new OutboxProcess<TContext>(outbox.CreateOutbox<TContext>(), census, logger);
-        var reporter = new OutboxReporter(name, process, census, provider.GetRequiredService<GrainCalls>(), logger);
+        var process = new OutboxProcess<TContext>(outbox.CreateOutbox<TContext>(), outbox.Shards, logger);
+        var reporter = new OutboxReporter(name, process, census, provider.GetRequiredService<GrainCalls>(), logger)
+        {
+            CountUnreadable = () => outbox.Shards.Unreadable.Count,
+        };
         outbox.FailureStored += reporter.NoteFailure;
         return reporter;
     }
@@ -88,18 +94,18 @@ internal sealed partial class OutboxReporter(
 
     private async Task RunAsync(CancellationToken stopping)
     {
-        long? reported = null;
+        OutboxReport? reported = null;
         var failedReports = 0;
         while (true)
         {
             await PauseAsync(Retries.After(failedReports + 1), stopping).ConfigureAwait(false);
-            if (CountFailed() is not { } failed) continue;
-            if (failed == 0 && reported == 0) continue;
+            if (CreateReport() is not { } report) continue;
+            if (!report.NeedsAttention && report == reported) continue;
 
             try
             {
-                await ReportAsync(failed, stopping).ConfigureAwait(false);
-                reported = failed;
+                await ReportAsync(report, stopping).ConfigureAwait(false);
+                reported = report;
                 failedReports = 0;
             }
             catch (Exception exception) when (!stopping.IsCancellationRequested)
@@ -107,9 +113,16 @@ internal sealed partial class OutboxReporter(
                 // The report may have arrived, so the next one must be sent whatever it says.
                 reported = null;
                 failedReports++;
-                LogUnreported(logger, failed > 0 ? LogLevel.Warning : LogLevel.Debug, exception, name);
+                LogUnreported(logger, report.NeedsAttention ? LogLevel.Warning : LogLevel.Debug, exception, name);
             }
         }
+    }
+
+    /// <summary>Returns null while nothing is known.</summary>
+    private OutboxReport? CreateReport()
+    {
+        var (failed, unreadable) = (CountFailed(), CountUnreadable());
+        return failed is null && unreadable == 0 ? null : new OutboxReport(name, failed ?? 0, unreadable);
     }
 
     /// <summary>Returns null until the table has been read. While it cannot be read, the last count stands.</summary>
@@ -120,11 +133,11 @@ internal sealed partial class OutboxReporter(
     }
 
     /// <summary>Makes one attempt. Silos without the grain log each.</summary>
-    private Task ReportAsync(long failed, CancellationToken stopping)
+    private Task ReportAsync(OutboxReport report, CancellationToken stopping)
     {
         _reference ??= calls.Grains().CreateObjectReference<IOutboxProcess>(process);
         return calls.Grain<IOutboxGrain>(OutboxRules.GrainType, OutboxRules.GrainKey)
-            .ReportAsync(new OutboxReport(name, failed), _reference, stopping)
+            .ReportAsync(report, _reference, stopping)
             .WaitAsync(OutboxRules.AnswerTimeout, stopping);
     }
 

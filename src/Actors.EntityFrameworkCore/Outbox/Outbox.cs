@@ -25,7 +25,8 @@ public sealed partial class Outbox<TContext>
 
     /// <summary>
     /// Returns the messages whose last attempt has failed, oldest first. Each blocks the later ones to its target, unless it was refused
-    /// for good. With tenants, they come database by database, and a failure in another instance can take minutes to appear.
+    /// for good. With tenants, they come database by database, and a failure in another instance can take minutes to appear. A
+    /// tenant's database that cannot be read is left out. The health check and <c>actors doctor</c> report it.
     /// </summary>
     /// <param name="limit">How many to return, 1 to 1,000.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -33,13 +34,9 @@ public sealed partial class Outbox<TContext>
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ListedMax);
-        List<OutboxMessage> failed = [];
-        foreach (var shard in _shards.WithFailures.TakeWhile(_ => failed.Count < limit))
-        {
-            failed.AddRange(await shard.Table.ListFailedAsync(limit - failed.Count, cancellationToken).ConfigureAwait(false));
-        }
-
-        return failed;
+        var failed = await _shards.ListFailedAsync(limit, cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return failed.Messages;
     }
 
     /// <summary>
@@ -48,7 +45,7 @@ public sealed partial class Outbox<TContext>
     /// <returns>False if no failed message has this id, such as one that was delivered meanwhile.</returns>
     public async Task<bool> RetryAsync(Guid id, CancellationToken cancellationToken = default)
     {
-        if (await FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not var (shard, message)) return false;
+        if (await _shards.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not var (shard, message)) return false;
 
         var now = _time.GetUtcNow();
         var isRenewed = message.ErrorCode == Failure.TooOld.Code || message.ErrorCode == Failure.TargetPurgedCode;
@@ -65,23 +62,13 @@ public sealed partial class Outbox<TContext>
     /// <returns>False if no failed message has this id, such as one that was delivered meanwhile.</returns>
     public async Task<bool> DropAsync(Guid id, CancellationToken cancellationToken = default)
     {
-        if (await FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not var (shard, message)) return false;
+        if (await _shards.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is not var (shard, message)) return false;
 
         await shard.Table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
         _instruments.Count("dropped");
-        LogDropped(_logger, id, message.Target, message.ErrorCode);
+        LogDropped(_logger, id, message.Description, message.ErrorCode);
         await WakeAsync(shard, message.Target, cancellationToken).ConfigureAwait(false);
         return true;
-    }
-
-    private async Task<Located?> FindFailedAsync(Guid id, CancellationToken cancellationToken)
-    {
-        foreach (var shard in _shards.WithFailures)
-        {
-            if (await shard.Table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is { } found) return new(shard, found);
-        }
-
-        return null;
     }
 
     private async Task WakeAsync(OutboxShard shard, string target, CancellationToken cancellationToken)
@@ -94,6 +81,4 @@ public sealed partial class Outbox<TContext>
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The outbox message {MessageId} to {Target} was dropped after '{Code}'.")]
     private static partial void LogDropped(ILogger logger, Guid messageId, string target, string? code);
-
-    private sealed record Located(OutboxShard Shard, OutboxMessage Message);
 }

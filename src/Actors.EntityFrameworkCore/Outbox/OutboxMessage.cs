@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations.Schema;
+
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
@@ -31,6 +33,14 @@ public class OutboxMessage
 
     /// <summary>The same as a sentence. It can quote the target's data.</summary>
     public string? ErrorDetail { get; internal set; }
+
+    /// <summary>The context of the code that has added the message.</summary>
+    [NotMapped]
+    public ActorsContext Context { get; internal set; } = ActorsContext.Empty;
+
+    /// <summary>The tenant in whose database a failed message is. Null if several tenants share that database, or none has it.</summary>
+    [NotMapped]
+    public string? Tenant { get; internal set; }
 
     /// <summary>The key. The database counts it up, so it orders messages of which one was saved after the other.</summary>
     internal long Sequence { get; set; }
@@ -85,9 +95,6 @@ public class OutboxMessage
     /// <summary>Whether the sender has left the id of its job to us. It is not stored.</summary>
     internal bool HasGeneratedId { get; set; }
 
-    /// <summary>The sender's context, while the sender holds the message. It is not stored.</summary>
-    internal ActorsContext Context { get; set; } = ActorsContext.Empty;
-
     internal bool IsJob => Type is MessageType.Job or MessageType.DroppableJob;
 
     internal bool IsStart => IsJob || Type is MessageType.Start or MessageType.DroppableStart;
@@ -103,6 +110,15 @@ public class OutboxMessage
 
     /// <summary>Names a cumulative message in a sentence.</summary>
     internal string Subject => IsJob ? $"the job '{Definition}'" : $"the command '{Name}' to {Target}";
+
+    /// <summary>Names the target in the log, with the tenant and the context if there are any.</summary>
+    internal string Description => (Tenant, Context.Count) switch
+    {
+        (null, 0) => Target,
+        (null, _) => $"{Target} (context {Context})",
+        (_, 0) => $"{Target} (tenant '{Tenant}')",
+        _ => $"{Target} (tenant '{Tenant}', context {Context})",
+    };
 
     /// <summary>Whether the sender has said that the message may be dropped if it is late or repeated.</summary>
     internal bool IsDroppable => Type is MessageType.DroppableStart or MessageType.DroppableSignal or MessageType.DroppableCancel

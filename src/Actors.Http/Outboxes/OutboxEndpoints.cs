@@ -45,10 +45,15 @@ internal static class OutboxEndpoints
     {
         // The text of an error can quote contents, which the right to see the cluster does not include.
         var canRead = caller.Can(new Need(Need.Outboxes, Verb.Read, outbox.Name, IsPrefix: false));
-        var messages = outbox.Failures.Oldest.Select(message => new OutboxMessageBody(
-            message.Id, message.Target, message.Name, message.Attempts, message.Code, canRead ? message.Detail : null));
-        return new OutboxBody(outbox.Name, outbox.IsAnswering, outbox.ReportedAt, outbox.Failures.Count, [.. messages]);
+        var messages = outbox.Failures.Oldest.Select(message => Of(canRead ? message : WithoutContents(message)));
+        var unreadable = outbox.Failures.Unreadable.Length > 0 ? outbox.Failures.Unreadable : null;
+        return new OutboxBody(outbox.Name, outbox.IsAnswering, outbox.ReportedAt, outbox.Failures.Count, [.. messages], unreadable);
     }
+
+    private static OutboxMessageBody Of(FailedMessage message)
+        => new(message.Id, message.Target, message.Name, message.Attempts, message.Code, message.Detail, message.Tenant, message.Context);
+
+    private static FailedMessage WithoutContents(FailedMessage message) => message with { Detail = null, Context = null };
 
     /// <summary>The outboxes that need attention.</summary>
     /// <param name="Items">All of them, by name.</param>
@@ -60,8 +65,14 @@ internal static class OutboxEndpoints
     /// <param name="ReportedAt">When a process last reported failed messages.</param>
     /// <param name="Failed">The number of failed messages. Without an answer, the last known number.</param>
     /// <param name="Messages">The 100 oldest of them.</param>
+    /// <param name="Unreadable">The databases of tenants that cannot be read. Their failed messages are not listed.</param>
     internal sealed record OutboxBody(
-        string Name, bool Answering, DateTimeOffset ReportedAt, long Failed, IReadOnlyList<OutboxMessageBody> Messages);
+        string Name,
+        bool Answering,
+        DateTimeOffset ReportedAt,
+        long Failed,
+        IReadOnlyList<OutboxMessageBody> Messages,
+        IReadOnlyList<string>? Unreadable = null);
 
     /// <summary>A message whose last attempt has failed.</summary>
     /// <param name="Id">Identifies it.</param>
@@ -70,7 +81,17 @@ internal static class OutboxEndpoints
     /// <param name="Attempts">How many attempts have failed.</param>
     /// <param name="Code">An error code, or the code with which the target has refused it.</param>
     /// <param name="Detail">What went wrong in the last attempt. Only with the right to read the outbox.</param>
-    internal sealed record OutboxMessageBody(Guid Id, string Target, string Name, int Attempts, string Code, string? Detail);
+    /// <param name="Tenant">The tenant whose own database has it.</param>
+    /// <param name="Context">The context of its sender. Only with the right to read the outbox.</param>
+    internal sealed record OutboxMessageBody(
+        Guid Id,
+        string Target,
+        string Name,
+        int Attempts,
+        string Code,
+        string? Detail,
+        string? Tenant = null,
+        IReadOnlyDictionary<string, string>? Context = null);
 
     /// <summary>What an action on a message needs.</summary>
     /// <param name="Reason">Why, for the application's log.</param>

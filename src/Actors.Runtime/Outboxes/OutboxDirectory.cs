@@ -19,7 +19,7 @@ internal sealed partial class OutboxDirectory(TimeProvider time, ILogger logger)
     {
         _entries.Remove(process);
         foreach (var other in EntriesOf(report.Outbox)) other.IsReplaced = true;
-        if (report.Failed > 0) _entries[process] = new Entry(report, process, time.GetUtcNow(), time.GetTimestamp());
+        if (report.NeedsAttention) _entries[process] = new Entry(report, process, time.GetUtcNow(), time.GetTimestamp());
         Forget();
     }
 
@@ -55,21 +55,26 @@ internal sealed partial class OutboxDirectory(TimeProvider time, ILogger logger)
     {
         var messages = answers.SelectMany(answer => answer.Oldest).DistinctBy(message => message.Id).ToList();
         var count = Math.Max(messages.Count, answers.Max(answer => answer.Count));
-        return new OutboxFailures(count, [.. messages.Take(OutboxFailures.ListedMax)]);
+        return new OutboxFailures(count, [.. messages.Take(OutboxFailures.ListedMax)])
+        {
+            Unreadable = [.. answers.SelectMany(answer => answer.Unreadable).Distinct().Order(StringComparer.Ordinal)],
+        };
     }
 
     /// <summary>Returns null if the outbox needs no attention.</summary>
     private async Task<OutboxDescription?> DescribeAsync(string name, CancellationToken cancellationToken)
     {
         var entries = EntriesOf(name);
-        var latest = entries[0];
         var replies = await Task.WhenAll(entries.Where(IsRunning).Select(
             entry => AskAsync(entry, (process, deadline) => process.ListAsync(deadline), cancellationToken)));
         var answers = replies.OfType<OutboxFailures>().ToList();
+
+        // Only now, because the processes have gone on reporting meanwhile.
+        var latest = EntriesOf(name).FirstOrDefault() ?? entries[0];
         if (answers.Count > 0)
         {
             var failures = Merge(answers);
-            return failures.Count == 0 ? null : new OutboxDescription(name, IsAnswering: true, latest.ReportedAt, failures);
+            return failures.NeedsAttention ? new OutboxDescription(name, IsAnswering: true, latest.ReportedAt, failures) : null;
         }
 
         // The latest report can only have been replaced by one that found no failed message.

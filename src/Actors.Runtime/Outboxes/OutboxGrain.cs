@@ -16,7 +16,7 @@ internal sealed class OutboxGrain(ILogger<OutboxGrain> logger) : Grain, IOutboxG
         _outboxes.Note(report, process);
 
         // Only this activation knows that a process has ended with failed messages.
-        if (report.Failed > 0) DelayDeactivation(OutboxDirectory.Memory);
+        if (report.NeedsAttention) DelayDeactivation(OutboxDirectory.Memory);
         return Task.CompletedTask;
     }
 

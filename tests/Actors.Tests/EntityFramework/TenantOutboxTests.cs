@@ -1,10 +1,12 @@
 using Actors.EntityFrameworkCore;
 using Actors.Hosting;
+using Actors.Outboxes;
 using Actors.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Actors.Tests.EntityFramework;
 
@@ -193,6 +195,69 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_failed_message_names_its_tenant_and_its_context()
+    {
+        await Task.WhenAll(_app.AddAsync("idle"), _app.AddAsync("failing"));
+        var instance = await _app.StartInstanceAsync();
+        using var user = ActorsContext.Set("user", "ada");
+
+        var failed = await FailAsync(instance, "failing");
+
+        Assert.Equal(("failing", "ada"), (failed.Tenant, failed.Context["user"]));
+        await Eventually.ReadAsync(
+            () => Task.FromResult(GuestTests.WarningsOf(instance)),
+            lines => lines.Any(line => line.Contains("""(tenant 'failing', context {"user":"ada"})""")));
+    }
+
+    [Fact]
+    public async Task A_database_that_hangs_is_named_and_hides_no_failed_message_of_another()
+    {
+        await Task.WhenAll(_app.AddAsync("slow"), _app.AddAsync("quick"));
+        var instance = await _app.StartInstanceAsync();
+        await FailAsync(instance, "slow");
+        var quick = await FailAsync(instance, "quick");
+        var recovery = new TaskCompletionSource();
+        _app.OnEnter = tenant => tenant == "slow" ? recovery.Task : Task.CompletedTask;
+        var outbox = instance.Services.GetRequiredService<Outbox<Books>>();
+        var process = new OutboxProcess<Books>(outbox, TenantApp.ShardsOf(instance), NullLogger.Instance);
+
+        var listed = await Eventually.ReadAsync(() => process.ListAsync(Cancel), failures => failures?.Oldest.Length > 0);
+
+        Assert.Equal(quick.Id, Assert.Single(listed!.Oldest).Id);
+        Assert.Equal(["the database of the tenant 'slow'"], listed.Unreadable);
+        Assert.True(await outbox.DropAsync(quick.Id, Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel));
+        recovery.SetResult();
+    }
+
+    [Fact]
+    public async Task A_message_in_a_database_that_is_down_is_not_taken_for_gone()
+    {
+        await _app.AddAsync("down");
+        var instance = await _app.StartInstanceAsync();
+        var message = await FailAsync(instance, "down");
+
+        _app.OnEnter = _ => throw new IOException("Connection refused.");
+
+        var outbox = instance.Services.GetRequiredService<Outbox<Books>>();
+        var refusal = await Assert.ThrowsAsync<IOException>(() => outbox.DropAsync(message.Id, Cancel));
+        Assert.Contains("the database of the tenant 'down'", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_cluster_learns_of_a_database_that_cannot_be_read()
+    {
+        _app.Catalog[_journal] = await silo.CreateDatabaseAsync();
+        var instance = await _app.StartInstanceAsync();
+        var outboxes = instance.Services.GetRequiredService<ActorsClient>().Outboxes;
+
+        var listed = await Eventually.ReadAsync(() => outboxes.ListAsync(Cancel), all => all.Any(IsOfThisTenant));
+
+        Assert.True(listed.Single(IsOfThisTenant).IsAnswering);
+
+        bool IsOfThisTenant(OutboxDescription outbox) => outbox.Failures.Unreadable.Contains($"the database of the tenant '{_journal}'");
+    }
+
+    [Fact]
     public async Task A_tenant_that_leaves_the_list_with_messages_is_reported()
     {
         await _app.AddAsync("leaving");
@@ -255,4 +320,14 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
 
     private Task SendAsync(IHost instance, string? tenant, string text)
         => TenantApp.SaveAsync(instance, tenant, books => books.SendCommand(_journal, new Append(text)));
+
+    /// <summary>Signals a saga that does not exist, and returns the failed message.</summary>
+    private async Task<OutboxMessage> FailAsync(IHost instance, string tenant)
+    {
+        var outbox = instance.Services.GetRequiredService<Outbox<Books>>();
+        await TenantApp.SaveAsync(instance, tenant, books => books.SignalSaga<Deliver>(_journal, Deliver.Accepted, new Approval("ada")));
+        var failed = await Eventually.ReadAsync(
+            () => outbox.ListFailedAsync(cancellationToken: Cancel), messages => messages.Any(message => message.Tenant == tenant));
+        return failed.Single(message => message.Tenant == tenant);
+    }
 }

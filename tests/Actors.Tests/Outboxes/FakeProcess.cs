@@ -7,6 +7,8 @@ internal sealed class FakeProcess(params FailedMessage[] messages) : IOutboxProc
 {
     internal bool Hangs { get; init; }
 
+    internal string[] Unreadable { get; init; } = [];
+
     internal int Failed => messages.Length;
 
     internal int Actions { get; private set; }
@@ -14,7 +16,7 @@ internal sealed class FakeProcess(params FailedMessage[] messages) : IOutboxProc
     internal void Clear() => messages = [];
 
     public Task<OutboxFailures?> ListAsync(CancellationToken cancellationToken)
-        => AnswerAsync<OutboxFailures?>(new OutboxFailures(Failed, messages));
+        => AnswerAsync<OutboxFailures?>(new OutboxFailures(Failed, messages) { Unreadable = Unreadable });
 
     public Task<OutboxOutcome> ActAsync(ActOnOutbox action, CancellationToken cancellationToken)
     {

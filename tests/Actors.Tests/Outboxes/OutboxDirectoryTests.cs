@@ -51,6 +51,18 @@ public sealed class OutboxDirectoryTests
     }
 
     [Fact]
+    public async Task Processes_that_hang_and_go_on_reporting_are_shown_as_not_answering()
+    {
+        FakeProcess[] processes = [new(One) { Hangs = true }, new(One) { Hangs = true }];
+        foreach (var process in processes) Report(process);
+
+        var listing = _outboxes.ListAsync(Cancel);
+        foreach (var process in processes) Report(process);
+
+        Assert.False(Assert.Single(await AfterTimeoutAsync(listing)).IsAnswering);
+    }
+
+    [Fact]
     public async Task A_process_that_hangs_does_not_hide_the_answer_of_another()
     {
         Report(new FakeProcess(One));

@@ -37,6 +37,21 @@ public sealed class OutboxOperatorTests(OutboxNode node) : IClassFixture<OutboxN
     }
 
     [Fact]
+    public async Task The_context_of_a_failed_message_is_shown_only_to_readers()
+    {
+        Requires.Linux("bash");
+        var watcher = await node.Api.TokenAsync("walter", "cluster:see:*");
+        using var tenant = ActorsContext.Set("tenant", "acme");
+        var id = await node.FailAsync("context");
+
+        var (seen, output) = (await node.FindAsync("context", watcher), await RunAsync("actors outbox list"));
+
+        await node.Api.OkAsync($"{Messages}/{id}/actions/drop");
+        Assert.Null(seen!["context"]);
+        Assert.Contains("""{"tenant":"acme"}""", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_dropped_message_is_gone_and_the_log_says_who_and_why()
     {
         var token = await node.Api.TokenAsync("olga", $"outboxes:operate:{OutboxNode.Name}");
@@ -110,6 +125,23 @@ public sealed class OutboxOperatorTests(OutboxNode node) : IClassFixture<OutboxN
         Assert.Matches($"^actors: The outbox '{OutboxNode.Name}' does not answer.*\nlist 6\n$", output);
         Assert.Equal(503, status);
         Assert.Equal("actors: Done.\n", await RunAsync($"actors outbox drop {OutboxNode.Name} {id} --reason 'Not needed.'"));
+    }
+
+    [Fact]
+    public async Task The_list_and_the_doctor_name_a_tenants_database_that_cannot_be_read()
+    {
+        Requires.Linux("bash");
+        var process = new FakeProcess { Unreadable = ["the database of the tenant 'acme'"] };
+        var reference = node.Api.Host.Grains.CreateObjectReference<IOutboxProcess>(process);
+        var outboxes = node.Api.Host.Grains.GetGrain<IOutboxGrain>(OutboxRules.GrainKey);
+        await outboxes.ReportAsync(new OutboxReport("Tenants.Db", Failed: 0, Unreadable: 1), reference, Cancel);
+
+        var output = await RunAsync("actors outbox list; echo \"list $?\"; actors doctor; echo \"doctor $?\"");
+
+        await outboxes.ReportAsync(new OutboxReport("Tenants.Db", Failed: 0), reference, Cancel);
+        GC.KeepAlive(process);
+        const string Finding = "The outbox 'Tenants.Db' cannot read the database of the tenant 'acme'";
+        Assert.Matches($"(?s){Finding}.*list 6\n.*{Finding}.*doctor 1\n", output);
     }
 
     [Fact]

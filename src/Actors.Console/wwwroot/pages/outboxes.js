@@ -7,12 +7,18 @@ import { encode } from '../lib/route.js';
 import { Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 
-/** @typedef {{ id: string, target: string, name: string, attempts: number, code: string, detail?: string }} FailedMessage */
-/** @typedef {{ name: string, answering: boolean, failed: number, reportedAt: string, messages: FailedMessage[] }} Outbox */
+/** @typedef {{ tenant?: string, context?: Record<string, string> }} Sender */
+/** @typedef {Sender & { id: string, target: string, name: string, attempts: number, code: string, detail?: string }} FailedMessage */
+/**
+ * @typedef {{ name: string, answering: boolean, failed: number, reportedAt: string, messages: FailedMessage[], unreadable?: string[] }}
+ *   Outbox
+ */
 
 const path = '/v1/outboxes';
 
 export const silenceAdvice = 'Start its application. If that runs, see its log, and check its database.';
+
+export const unreadableAdvice = "Messages wait there, and failed ones are not listed. The application's log has the cause.";
 
 /** While messages have failed, each request makes every instance of their application read its database. */
 export const useOutboxes = () => useData(path, 5);
@@ -27,7 +33,10 @@ export function Outboxes() {
     ${isLoading && html`<${Loading} />`}
     ${data?.items.length === 0 && html`<p class="soft">No outbox has reported a failed message.</p>`}
     ${data?.items.map((/** @type {Outbox} */ outbox) => html`<section class="block" key=${outbox.name}><h2>${outbox.name}</h2>
-      <${outbox.answering ? Messages : Silence} outbox=${outbox} /></section>`)}
+      ${!outbox.answering && html`<${Silence} outbox=${outbox} />`}
+      ${outbox.unreadable && html`<p class="problem"><strong>The outbox cannot read ${outbox.unreadable.join(', ')}.</strong>
+        ${' '}${unreadableAdvice}</p>`}
+      ${outbox.messages.length > 0 && html`<${Messages} outbox=${outbox} />`}</section>`)}
     <${ApiCall} path=${path} />
   </article>`;
 }
@@ -49,8 +58,15 @@ const retryRisks = new Map([
   ['target-purged', 'The target was purged. The message can create it again.'],
 ]);
 
+/** @param {Sender} props */
+function Sender({ tenant, context }) {
+  const parts = Object.entries(context ?? {}).map(([key, value]) => `${key}: ${value}`);
+  if (tenant) parts.unshift(`In the database of ${tenant}`);
+  return parts.length > 0 && html`<div class="soft">${parts.join(', ')}</div>`;
+}
+
 /** @param {{ outbox: string, message: FailedMessage }} props */
-function Message({ outbox, message: { id, target, name, attempts, code, detail } }) {
+function Message({ outbox, message: { id, target, name, attempts, code, detail, tenant, context } }) {
   const needs = `outboxes:operate:${outbox}`;
   const subject = name ? `${name} to ${target}` : `the start of ${target}`;
   /**
@@ -76,7 +92,8 @@ function Message({ outbox, message: { id, target, name, attempts, code, detail }
     isDangerous: true,
     done: 'The message was dropped.',
   });
-  return html`<tr><td class="text"><b>${target}</b> ${name || 'start'}</td><td class="text"><b>${code}</b> ${detail}</td>
+  return html`<tr><td class="text"><b>${target}</b> ${name || 'start'}<${Sender} tenant=${tenant} context=${context} /></td>
+    <td class="text"><b>${code}</b> ${detail}</td>
     <td class="w1 number">${attempts}</td>
     <td class="number"><${ActionButton} needs=${needs} onClick=${retry}>Retry…<//>
       ${' '}<${ActionButton} needs=${needs} class="danger" onClick=${drop}>Drop…<//></td></tr>`;

@@ -37,8 +37,8 @@ internal sealed partial class OutboxCourier(
 
         await table.DeleteAsync(message, cancellationToken).ConfigureAwait(false);
         instruments.Count(failure is null ? "delivered" : "dropped");
-        if (failure == Failure.IdTakenInOtherContext) LogDroppedForOtherContext(logger, message.Id, message.Target);
-        else if (failure is not null) LogDropped(logger, message.Id, message.Target, failure.Code);
+        if (failure == Failure.IdTakenInOtherContext) LogDroppedForOtherContext(logger, message.Id, message.Description);
+        else if (failure is not null) LogDropped(logger, message.Id, message.Description, failure.Code);
         return Delivery.Ended;
     }
 
@@ -68,11 +68,11 @@ internal sealed partial class OutboxCourier(
 
         if (failure.IsFinal)
         {
-            if (isStored) LogRefused(logger, message.Id, message.Target, failure.Code);
+            if (isStored) LogRefused(logger, message.Id, message.Description, failure.Code);
             return Delivery.Ended;
         }
 
-        if (failure.Code != message.ErrorCode) LogFailed(logger, failure.Thrown, message.Id, message.Target, failure.Code);
+        if (failure.Code != message.ErrorCode) LogFailed(logger, failure.Thrown, message.Id, message.Description, failure.Code);
         await shard.Table.SetDueAsync(message.Target, next, cancellationToken).ConfigureAwait(false);
         return Delivery.Failed;
     }
@@ -107,8 +107,8 @@ internal sealed partial class OutboxCourier(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The outbox message {MessageId} was dropped, as its sender has allowed, but {Target} was started in another context. "
-            + "If that is another tenant's, the sender's own work has not run. Put the tenant into the id.")]
+        Message = "The outbox message {MessageId} to {Target} was dropped, as its sender has allowed. But its id was used in another "
+            + "context. If that is another tenant's, the sender's own work has not run. Put the tenant into the id.")]
     private static partial void LogDroppedForOtherContext(ILogger logger, Guid messageId, string target);
 }
 

@@ -75,7 +75,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
 
     private static string IdUsed(string noun)
         => $"A {noun} with this id has other input, or was purged, so this message has started nothing. "
-            + $"Drop it, and give each {noun} its own id.";
+            + $"Drop it, and give each {noun} its own id. If tenants share the ids, put the tenant into them.";
 
     private static string RequestIdOf(OutboxMessage message) => $"outbox/{message.Id:N}";
 

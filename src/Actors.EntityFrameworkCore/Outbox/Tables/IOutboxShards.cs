@@ -14,8 +14,16 @@ internal interface IOutboxShards
     /// <summary>The shards that are known now.</summary>
     IReadOnlyList<OutboxShard> All { get; }
 
-    /// <summary>The shards that may have failed messages, those with the oldest messages first.</summary>
-    IReadOnlyList<OutboxShard> WithFailures { get; }
+    /// <summary>Names the tenants' databases that the latest attempts could not read. Empty without tenants.</summary>
+    IReadOnlyList<string> Unreadable { get; }
+
+    /// <summary>Returns the oldest failed messages.</summary>
+    /// <param name="limit">How many at most.</param>
+    /// <param name="giveUp">Makes a single database throw. With tenants, it ends the list with what has been read.</param>
+    Task<FailureList> ListFailedAsync(int limit, CancellationToken giveUp);
+
+    /// <summary>Returns null if no failed message has the id. Throws if it may be in a database that cannot be read.</summary>
+    Task<LocatedMessage?> FindFailedAsync(Guid id, CancellationToken cancellationToken);
 
     /// <summary>Checks what needs no connection.</summary>
     void RequireUsable();
@@ -49,3 +57,12 @@ internal interface IOutboxShards
 /// <param name="Census">The messages in all of them; null if nothing is known.</param>
 /// <param name="Unreachable">How many databases cannot be read.</param>
 internal sealed record OutboxStatus(OutboxCensus? Census, int Unreachable);
+
+/// <summary>The failed messages that one search has found.</summary>
+/// <param name="Messages">Database by database, oldest first.</param>
+/// <param name="Unreadable">The databases that were asked, and have not answered.</param>
+/// <param name="IsCut">Whether the limit or the time has ended the search.</param>
+internal sealed record FailureList(List<OutboxMessage> Messages, List<string> Unreadable, bool IsCut);
+
+/// <summary>A message, and the shard that has it.</summary>
+internal sealed record LocatedMessage(OutboxShard Shard, OutboxMessage Message);

@@ -21,6 +21,12 @@ internal abstract class OutboxDatabase
     /// <summary>Names it in the log.</summary>
     internal abstract string Name { get; }
 
+    /// <summary>Names it for an operator, who knows the outbox.</summary>
+    internal virtual string Label => "the database";
+
+    /// <summary>The only tenant that has it, or null.</summary>
+    internal virtual string? Tenant => null;
+
     /// <summary>Whether it should have the table. If not, a failure to read it is no fault.</summary>
     internal virtual bool IsExpected => true;
 

@@ -9,7 +9,8 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 {
     private const long Never = OutboxMessage.Never;
 
-    private static readonly List<int> Starts = [(int)MessageType.Start, (int)MessageType.DroppableStart, (int)MessageType.EncryptedSagaStart];
+    private static readonly List<int> Starts =
+        [(int)MessageType.Start, (int)MessageType.DroppableStart, (int)MessageType.EncryptedSagaStart];
 
     private readonly DatabaseRows _stored = new(database);
 
@@ -34,7 +35,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     /// <summary>Returns the message that is next for a target, or null.</summary>
     internal async Task<OutboxMessage?> ReadHeadAsync(string target, CancellationToken cancellationToken)
     {
-        return (await Rows.ReadAsync(Head, cancellationToken).ConfigureAwait(false)).FirstOrDefault();
+        return (await ReadMessagesAsync(Head, cancellationToken).ConfigureAwait(false)).FirstOrDefault();
 
         IQueryable<OutboxMessage> Head(IQueryable<OutboxMessage> rows)
         {
@@ -77,11 +78,12 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
         => Rows.ReadAsync(rows => Waiting(rows).Select(row => row.Target).Distinct(), cancellationToken);
 
     internal Task<List<OutboxMessage>> ListFailedAsync(int limit, CancellationToken cancellationToken)
-        => Rows.ReadAsync(rows => Failed(rows).Take(limit), cancellationToken);
+        => ReadMessagesAsync(rows => Failed(rows).Take(limit), cancellationToken);
 
     internal async Task<OutboxMessage?> FindFailedAsync(Guid id, CancellationToken cancellationToken)
     {
-        var found = await Rows.ReadAsync(rows => Failed(rows).Where(row => row.Id == id).Take(1), cancellationToken).ConfigureAwait(false);
+        var found = await ReadMessagesAsync(rows => Failed(rows).Where(row => row.Id == id).Take(1), cancellationToken)
+            .ConfigureAwait(false);
         return found.FirstOrDefault();
     }
 
@@ -95,6 +97,20 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
 
     private static IQueryable<OutboxMessage> Failed(IQueryable<OutboxMessage> rows)
         => rows.Where(row => row.ErrorCode != null).OrderBy(row => row.Sequence);
+
+    /// <summary>Also sets whose they are, because nothing else in a message tells an operator the tenant.</summary>
+    private async Task<List<OutboxMessage>> ReadMessagesAsync(
+        Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> query, CancellationToken cancellationToken)
+    {
+        var messages = await Rows.ReadAsync(query, cancellationToken).ConfigureAwait(false);
+        foreach (var message in messages)
+        {
+            message.Context = MessageMetadata.Read(message)?.Context ?? ActorsContext.Empty;
+            message.Tenant = database.Tenant;
+        }
+
+        return messages;
+    }
 }
 
 /// <summary>What an outbox holds.</summary>

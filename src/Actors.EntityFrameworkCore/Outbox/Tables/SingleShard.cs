@@ -21,7 +21,16 @@ internal sealed class SingleShard : IOutboxShards
 
     public IReadOnlyList<OutboxShard> All => [_shard];
 
-    public IReadOnlyList<OutboxShard> WithFailures => All;
+    public IReadOnlyList<string> Unreadable => [];
+
+    public async Task<FailureList> ListFailedAsync(int limit, CancellationToken giveUp)
+    {
+        var messages = await _shard.Table.ListFailedAsync(limit, giveUp).ConfigureAwait(false);
+        return new FailureList(messages, Unreadable: [], IsCut: messages.Count == limit);
+    }
+
+    public async Task<LocatedMessage?> FindFailedAsync(Guid id, CancellationToken cancellationToken)
+        => await _shard.Table.FindFailedAsync(id, cancellationToken).ConfigureAwait(false) is { } found ? new(_shard, found) : null;
 
     public void RequireUsable() => _database.RequireUsable();
 

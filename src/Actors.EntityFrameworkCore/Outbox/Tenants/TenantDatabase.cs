@@ -35,6 +35,10 @@ internal sealed class TenantDatabase(
         ? $"The database of {source.Type.Name} outside of any tenant"
         : $"The database of {source.Type.Name} for the tenant '{Tenants.Max}'";
 
+    internal override string Label => LabelOf(Tenants.Max);
+
+    internal override string? Tenant => Tenants is { Count: 1, Max: not DbContextSource.NoTenant and var only } ? only : null;
+
     /// <summary>A context without a tenant can have no database, or one without the table.</summary>
     internal override bool IsExpected
         => Tenants.Max != DbContextSource.NoTenant || _hasBeenRead || Volatile.Read(ref _activeAt) != NeverActive;
@@ -49,6 +53,9 @@ internal sealed class TenantDatabase(
     }
 
     internal override DatabaseFacts Facts => facts;
+
+    internal static string LabelOf(string? tenant)
+        => tenant is null or DbContextSource.NoTenant ? "the database outside of any tenant" : $"the database of the tenant '{tenant}'";
 
     internal override void NoteActivity()
     {

@@ -23,12 +23,13 @@ internal sealed partial class TenantDirectory(DbContextSource source, TimeProvid
     /// <summary>The longest pause between two counts of an idle shard. It grows, so that all of them together cost the same.</summary>
     internal TimeSpan IdlePeriod => TimeSpan.FromTicks(Math.Max(IdlePeriodMin.Ticks, IdlePeriodPerShard.Ticks * _shards.Count));
 
-    /// <summary>How many tenants have no shard, because they could not be entered.</summary>
-    internal int Lost
+    /// <summary>The tenants that have no shard, because they could not be entered.</summary>
+    internal IReadOnlyList<string> Lost
     {
         get
         {
-            lock (_gate) return _tenants.Values.Count(tenant => tenant is { Key: null, Error: not null, Id: not DbContextSource.NoTenant });
+            var lost = _tenants.Values.Where(tenant => tenant is { Key: null, Error: not null, Id: not DbContextSource.NoTenant });
+            lock (_gate) return [.. lost.Select(tenant => tenant.Id)];
         }
     }
 

@@ -16,6 +16,7 @@ internal sealed partial class TenantShards : IOutboxShards
     private readonly DbContextSource _source;
     private readonly TenantDirectory _directory;
     private readonly TenantSearch _search;
+    private readonly TenantFailures _failures;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
@@ -27,6 +28,7 @@ internal sealed partial class TenantShards : IOutboxShards
         _source = source;
         _directory = new TenantDirectory(source, time, logger);
         _search = new TenantSearch(_directory);
+        _failures = new TenantFailures(_directory, logger);
         _time = time;
         _logger = logger;
     }
@@ -35,11 +37,8 @@ internal sealed partial class TenantShards : IOutboxShards
     {
         get
         {
-            var shards = All;
-            List<OutboxCensus> counts = [.. shards.Select(shard => shard.Census).OfType<OutboxCensus>()];
-            var unreachable = shards.Count(shard => shard.IsUnreachable && shard.Database.IsExpected) + _directory.Lost;
-            if (_listError is not null) unreachable++;
-            return new OutboxStatus(counts.Count == 0 ? null : OutboxCensus.Sum(counts), unreachable);
+            List<OutboxCensus> counts = [.. All.Select(shard => shard.Census).OfType<OutboxCensus>()];
+            return new OutboxStatus(counts.Count == 0 ? null : OutboxCensus.Sum(counts), Unreadable.Count);
         }
     }
 
@@ -47,8 +46,21 @@ internal sealed partial class TenantShards : IOutboxShards
 
     public IReadOnlyList<OutboxShard> All => _directory.Shards;
 
-    public IReadOnlyList<OutboxShard> WithFailures
-        => [.. All.Where(shard => shard.HasFailures && !shard.IsUnreachable).OrderBy(shard => shard.Census?.OldestSince ?? long.MaxValue)];
+    public IReadOnlyList<string> Unreadable
+    {
+        get
+        {
+            var down = All.Where(shard => shard.IsUnreachable && shard.Database.IsExpected).Select(shard => shard.Database.Label);
+            List<string> places = [.. down, .. _directory.Lost.Select(TenantDatabase.LabelOf)];
+            if (_listError is not null) places.Add("the list of tenants");
+            return places;
+        }
+    }
+
+    public Task<FailureList> ListFailedAsync(int limit, CancellationToken giveUp) => _failures.ListAsync(limit, giveUp);
+
+    public Task<LocatedMessage?> FindFailedAsync(Guid id, CancellationToken cancellationToken)
+        => _failures.FindAsync(id, cancellationToken);
 
     /// <summary>A context needs a tenant, and their list can be in a database that is not migrated yet.</summary>
     public void RequireUsable()
