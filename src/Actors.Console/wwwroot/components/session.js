@@ -36,7 +36,10 @@ const askForToken = () => confirmAction({
   done: 'Signed in.',
 });
 
-/** Exchanges the token for a cookie, which no script can read. The tab keeps the token only if the server needs it for every request. */
+/**
+ * Exchanges the token for a cookie, which no script can read. The tab keeps the token only if the server needs it for every request.
+ * @param {string} token
+ */
 async function signIn(token) {
   const response = await request('POST', path, { headers: { Authorization: `Bearer ${token}` }, seconds });
   if (response.status === 401 && !response.problem.code) {
