@@ -16,10 +16,18 @@ public sealed class PostgresTenantTests(PostgresBooks silo, SharedPostgres postg
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
-    [Fact]
-    public async Task Idle_tenants_keep_no_connections_open()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    public async Task Idle_tenants_keep_no_connections_open_also_after_a_backlog(int messages)
     {
         var database = await CreateDatabaseAsync();
+        _app.Default = options => options.UseNpgsql(database);
+        await TenantApp.SaveAsync(_app.NewInstance(), tenant: null, books =>
+        {
+            for (var message = 0; message < messages; message++) books.SendCommand(_journal, new Append($"{message}"));
+        });
+        _app.Default = null;
 
         // Each has a pool of its own, as if it had its own database.
         for (var tenant = 0; tenant < 20; tenant++)
@@ -29,6 +37,7 @@ public sealed class PostgresTenantTests(PostgresBooks silo, SharedPostgres postg
         }
 
         await TenantOutboxTests.WaitForCountsAsync(await _app.StartInstanceAsync(), shards: 20);
+        await _app.AdvanceUntilAsync(async () => (await silo.EntriesAsync(_journal)).Length == messages);
 
         await using var server = NpgsqlDataSource.Create(database);
         await using var count = server.CreateCommand($"select count(*) from pg_stat_activity where application_name = '{_journal}'");

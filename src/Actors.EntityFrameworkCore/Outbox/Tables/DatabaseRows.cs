@@ -10,15 +10,15 @@ namespace Actors.EntityFrameworkCore;
 internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
 {
     public Task<List<T>> ReadAsync<T>(Func<IQueryable<OutboxMessage>, IQueryable<T>> query, CancellationToken cancellationToken)
-        => database.UseAsync(context => query(RowsOf(context)).ToListAsync(cancellationToken), cancellationToken);
+        => database.QueryAsync(context => query(RowsOf(context)).ToListAsync(cancellationToken), cancellationToken);
 
     public Task<int> UpdateAsync(
         Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, MessageChange change, CancellationToken cancellationToken)
-        => database.UseAsync(
+        => database.QueryAsync(
             context => which(RowsOf(context)).ExecuteUpdateAsync(set => Apply(change, set), cancellationToken), cancellationToken);
 
     public Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
-        => database.UseAsync(context => RowsOf(context).Where(which).ExecuteDeleteAsync(cancellationToken), cancellationToken);
+        => database.QueryAsync(context => RowsOf(context).Where(which).ExecuteDeleteAsync(cancellationToken), cancellationToken);
 
     public async Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
     {

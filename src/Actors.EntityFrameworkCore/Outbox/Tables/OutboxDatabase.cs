@@ -42,11 +42,15 @@ internal abstract class OutboxDatabase
     /// <param name="stopping">Ends the wait.</param>
     internal virtual Task WaitForWorkAsync(Func<Task<OutboxCensus?>> count, CancellationToken stopping) => count();
 
+    /// <summary>For commands of EF Core.</summary>
+    internal virtual Task<T> QueryAsync<T>(Func<DbContext, Task<T>> query, CancellationToken cancellationToken)
+        => UseAsync(query, cancellationToken);
+
     /// <summary>For commands that bypass EF Core.</summary>
     internal Task<T> UseOpenAsync<T>(Func<DbContext, DbConnection, Task<T>> use, CancellationToken cancellationToken)
         => UseAsync(context => ConnectAsync(context, connection => use(context, connection), cancellationToken), cancellationToken);
 
-    internal async Task<T> UseAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
+    protected async Task<T> UseAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
     {
         await _connections.WaitAsync(cancellationToken).ConfigureAwait(false);
         try

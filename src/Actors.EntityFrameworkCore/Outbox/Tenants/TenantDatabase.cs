@@ -22,6 +22,9 @@ internal sealed class TenantDatabase(
     /// <summary>All outboxes of the process share it, because they usually share the servers.</summary>
     private static readonly PatientGate IdleCounts = new(places: 4);
 
+    /// <summary>After an outage, hundreds of idle databases can have messages at once.</summary>
+    private static readonly PatientGate IdleQueries = new(places: 8);
+
     private readonly Channel<bool> _wakeUps = Channel.CreateBounded<bool>(1);
     private readonly UnpooledConnections _unpooled = new();
     private long _activeAt = NeverActive;
@@ -79,6 +82,14 @@ internal sealed class TenantDatabase(
         }
     }
 
+    internal override Task<T> QueryAsync<T>(Func<DbContext, Task<T>> query, CancellationToken cancellationToken)
+    {
+        return UseAsync(context => IsActive ? query(context) : QueryIdleAsync(context), cancellationToken);
+
+        Task<T> QueryIdleAsync(DbContext context)
+            => IdleQueries.RunAsync(() => _unpooled.QueryAsync(context, query, cancellationToken), cancellationToken);
+    }
+
     protected override async Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
     {
         var tenants = Tenants;
@@ -115,8 +126,11 @@ internal sealed class TenantDatabase(
 
     private TimeSpan RestAfter(OutboxCensus? census)
     {
+        // After a fault, messages may be waiting.
+        var period = census is null && IsExpected ? TenantDirectory.IdlePeriodMin : directory.IdlePeriod;
+
         // The random part keeps the databases, and the instances of the application, from counting at the same time.
-        var idle = directory.IdlePeriod * (1 - (Random.Shared.NextDouble() / 4));
+        var idle = period * (1 - (Random.Shared.NextDouble() / 4));
         if (census?.NextDueAt is not { } dueAt || dueAt == OutboxMessage.Never) return idle;
 
         var due = DueRange.At(time.GetUtcNow());

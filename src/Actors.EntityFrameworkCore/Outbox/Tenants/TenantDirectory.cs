@@ -6,13 +6,13 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Knows which tenant has which shard. A shard exists while a listed tenant has its table.</summary>
 internal sealed partial class TenantDirectory(DbContextSource source, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan IdlePeriodMin = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan IdlePeriodMin = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan IdlePeriodPerShard = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Tenant> _tenants = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<ShardKey, OutboxShard> _shards = [];
-    private readonly PatientGate _locating = new(places: 4);
+    private readonly PatientGate _locating = new(places: 16);
     private long _listings;
 
     /// <summary>Is raised after a shard was added or removed.</summary>

@@ -1,10 +1,11 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
-/// Reads an idle database through a connection that really closes. Each database has a pool of its own, so the counts of hundreds would
+/// Reads an idle database through a connection that really closes. Each database has a pool of its own, so the queries of hundreds would
 /// leave more connections open than a server allows.
 /// </summary>
 internal sealed class UnpooledConnections
@@ -46,6 +47,20 @@ internal sealed class UnpooledConnections
 
         _verdict = Verdict.Works;
         return await use(connection).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs a command of EF Core on such a connection.</summary>
+    internal Task<T> QueryAsync<T>(DbContext context, Func<DbContext, Task<T>> query, CancellationToken cancellationToken)
+    {
+        // A pooled context serves a request next, and would have lost its data source.
+        var isPooled = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.MaxPoolSize is not null;
+        return isPooled ? query(context) : UseAsync(context, QueryOnAsync, () => query(context), cancellationToken);
+
+        Task<T> QueryOnAsync(DbConnection connection)
+        {
+            context.Database.SetDbConnection(connection);
+            return query(context);
+        }
     }
 
     /// <summary>The relay's connections to SQLite bypass the pool anyway. Interceptors would not see a connection of ours.</summary>
