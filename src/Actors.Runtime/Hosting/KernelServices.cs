@@ -50,7 +50,7 @@ internal static class KernelServices
     private static void AddCluster(this IServiceCollection services)
     {
         services.AddSingleton(typeof(SiloCalls<>));
-        services.AddHostedService<ClusterGauges>().AddHostedService<StoreGauges>();
+        services.AddHostedService<ClusterGauges>().AddHostedService<StoreGauges>().AddHostedService<StarvationGuard>();
         services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();
         services.AddGrainService<DatabaseProbe>().AddSingleton<LossCheck>();
         services.AddSingleton<StoreResumer>().AddSingleton<ClusterSetup>();
