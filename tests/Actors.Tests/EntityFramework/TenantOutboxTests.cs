@@ -258,6 +258,25 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_database_stays_in_use_while_its_messages_are_worked_on()
+    {
+        await _app.AddAsync("importing");
+        var instance = _app.NewInstance();
+        await SendAsync(instance, "importing", "a");
+        var shard = TenantApp.ShardsOf(instance).All.Single();
+        var database = (TenantDatabase)shard.Database;
+
+        _app.Clock.Advance(TimeSpan.FromSeconds(40));
+        await shard.Table.ListTargetsAsync(Cancel);
+        _app.Clock.Advance(TimeSpan.FromSeconds(40));
+
+        Assert.True(database.IsActive);
+        _app.Clock.Advance(TimeSpan.FromSeconds(40));
+        await shard.Table.ListTargetsAsync(Cancel);
+        Assert.False(database.IsActive);
+    }
+
+    [Fact]
     public async Task A_tenant_that_leaves_the_list_with_messages_is_reported()
     {
         await _app.AddAsync("leaving");

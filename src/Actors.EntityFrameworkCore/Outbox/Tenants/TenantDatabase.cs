@@ -84,6 +84,8 @@ internal sealed class TenantDatabase(
 
     internal override Task<T> QueryAsync<T>(Func<DbContext, Task<T>> query, CancellationToken cancellationToken)
     {
+        // The messages of a large save can take longer than the active time, and are several times faster with the pool.
+        if (IsActive) Volatile.Write(ref _activeAt, time.GetTimestamp());
         return UseAsync(context => IsActive ? query(context) : QueryIdleAsync(context), cancellationToken);
 
         Task<T> QueryIdleAsync(DbContext context)
