@@ -12,7 +12,7 @@ internal sealed partial class StarvationGuard(ISiloStatusOracle silos, ILogger<S
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A start can stall the pool for a moment, which is worth no warning.</summary>
-    private static readonly int WarnedMinimum = Environment.ProcessorCount + (2 * StarvationRule.ThreadsPerStep);
+    private static readonly int WarnedMinimum = Environment.ProcessorCount + (2 * StarvationRule.StepMin);
 
     /// <summary>The silos of one process share the pool, so only one of them guards it.</summary>
     private static StarvationGuard? _active;
@@ -42,7 +42,10 @@ internal sealed partial class StarvationGuard(ISiloStatusOracle silos, ILogger<S
 
             var sample = Sample();
             if (rule.Next(sample) is not { } minimum || !TrySetMinimum(minimum)) continue;
-            if (sample.Minimum < WarnedMinimum && minimum >= WarnedMinimum) LogStarved(logger, sample.Threads);
+            if (minimum < sample.Minimum) continue;
+
+            var level = minimum < WarnedMinimum ? LogLevel.Information : LogLevel.Warning;
+            LogStarved(logger, level, sample.Threads);
         }
 
         if (rule.End(Sample()) is { } original) TrySetMinimum(original);
@@ -57,8 +60,7 @@ internal sealed partial class StarvationGuard(ISiloStatusOracle silos, ILogger<S
     }
 
     [LoggerMessage(
-        Level = LogLevel.Warning,
         Message = "All {Threads} threads of the thread pool are blocked, so this silo adds threads in order to stay in its cluster. Look "
             + "for a database or a service that hangs, and for code that waits without await.")]
-    private static partial void LogStarved(ILogger logger, int threads);
+    private static partial void LogStarved(ILogger logger, LogLevel level, int threads);
 }

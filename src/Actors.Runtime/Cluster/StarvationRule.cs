@@ -3,7 +3,7 @@ namespace Actors.Cluster;
 /// <summary>Decides the thread pool's minimum from samples of its progress.</summary>
 internal sealed class StarvationRule
 {
-    internal const int ThreadsPerStep = 16;
+    internal const int StepMin = 16;
 
     /// <summary>More than two full connection pools. Beyond it, .NET goes on adding threads at its own pace.</summary>
     internal const int ThreadsMax = 256;
@@ -42,7 +42,8 @@ internal sealed class StarvationRule
         // Threads that the pool has not used yet show that it lacks processors, not threads.
         if (sample.Threads < sample.Minimum) return null;
 
-        var raised = Math.Min(sample.Threads + ThreadsPerStep, ThreadsMax);
+        var step = Math.Max(sample.Threads, StepMin);
+        var raised = Math.Min(sample.Threads + step, ThreadsMax);
         if (raised <= sample.Minimum) return null;
 
         _relief = new Relief(_relief?.Original ?? sample.Minimum, raised);

@@ -20,7 +20,7 @@ public sealed class StarvationRuleTests
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 18)]
-    [InlineData(8, 114)]
+    [InlineData(5, 144)]
     [InlineData(100, StarvationRule.ThreadsMax)]
     public void A_blocked_pool_grows_in_steps_up_to_a_limit(int samples, int minimum)
     {
@@ -35,7 +35,7 @@ public sealed class StarvationRuleTests
         Run(samples: 3, pending: 1000, progress: 0);
 
         Run(StarvationRule.CalmSamples - 1, pending: 0, progress: 1);
-        Assert.Equal(34, _pool.Minimum);
+        Assert.Equal(36, _pool.Minimum);
         Run(samples: 1, pending: 0, progress: 1);
         Assert.Equal(2, _pool.Minimum);
     }
