@@ -61,7 +61,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: An outbox has failed messages, or had some when its application last answered.
+              summary: An outbox has failed messages, had some when its application last answered, or cannot read a tenant's database.
               description: *retry
       - {eval_time: 8m, alertname: ActorsRoleVacant}
       - {eval_time: 12m, alertname: ActorsOutboxFailed}
