@@ -35,6 +35,8 @@ public static class ActorsClientServiceCollectionExtensions
         services.TryAddSingleton(CreateCalls);
         services.TryAddSingleton<ActorsClient>();
         services.TryAddSingleton<BackgroundBudget>();
+        services.TryAddSingleton<HostShutdown>();
+        services.AddHostedService(provider => provider.GetRequiredService<HostShutdown>());
         services.AddHostedService<SessionCloser>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ISiloStoppingHandler, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());

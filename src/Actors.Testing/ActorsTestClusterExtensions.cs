@@ -80,6 +80,7 @@ public static class ActorsTestClusterExtensions
         {
             silo.AddActors(configure);
             store.AddTo(silo.Services);
+            TestShutdown.AddTo(silo.Services);
             silo.Configure<SiloMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         };
     }

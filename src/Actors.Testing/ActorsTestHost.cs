@@ -114,7 +114,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// <summary>Stops the node and starts it again with the same configuration and data.</summary>
     /// <param name="crash">
     /// Whether the node ends as if its process was killed: it writes nothing more, so its locks stay held until they expire. Default: it stops
-    /// gracefully.
+    /// gracefully, and gives running jobs, steps and subscribers 5 s to finish.
     /// </param>
     /// <remarks>
     /// A crash cannot end a method that is running in a grain or a request. If that calls <see cref="Client"/>, it can reach the new node.
@@ -167,9 +167,10 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// <param name="id">The id, such as <c>alice</c>.</param>
     public void LoseChange(string id) => _lost.Add(id, CommitFault.ThrowBefore);
 
-    /// <summary>Stops the node gracefully.</summary>
+    /// <summary>Stops the node gracefully. Jobs, steps and subscribers that still run are signalled at once.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (_node is { } node) TestShutdown.Skip(node.Services);
         await StopAsync(CancellationToken.None).ConfigureAwait(false);
         _time.Dispose();
     }
@@ -247,6 +248,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         silo.AddStartupTask(SwitchGrainsAsync, ServiceLifecycleStage.RuntimeServices);
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
         TestTime.Prepare(silo.Services);
+        TestShutdown.AddTo(silo.Services);
         silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
         silo.Services.AddSingleton(SharedTypes);
 

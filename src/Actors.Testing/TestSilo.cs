@@ -39,6 +39,7 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
         ReplaceStore();
         ReplaceCluster();
         ReplaceClock();
+        TestShutdown.AddTo(services);
         services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
         services.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = ActorsTestHost.DirectoryCacheSize);
         services.Configure<SweepOptions>(sweeping => (sweeping.Period, sweeping.Sweepers) = (TimeSpan.FromMilliseconds(100), 1));

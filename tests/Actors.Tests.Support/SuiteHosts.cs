@@ -30,6 +30,9 @@ public static class SuiteHosts
         ActorsTestHost.SuiteSettings["Actors:Client:AttemptTimeout"] = "00:00:10";
         ActorsTestHost.SuiteSettings["Actors:Client:CallTimeout"] = CallTimeout;
 
+        // Many tests stop a silo during a step that never ends.
+        TestShutdown.WorkTime = TimeSpan.FromMilliseconds(50);
+
         // Orleans allocates a million entries twice in each silo, and the collection at every later start would read them all.
         MemoryServices.DirectoryEntriesMax = 10_000;
 

@@ -25,7 +25,10 @@ public interface IJob<in TInput>
     /// </summary>
     /// <param name="input">The input that was enqueued.</param>
     /// <param name="job">The job's id and its idempotency key.</param>
-    /// <param name="cancellationToken">Is signalled when the job is cancelled, its timeout has passed, or its silo stops.</param>
+    /// <param name="cancellationToken">
+    /// Is signalled when the job is cancelled, its timeout has passed, or its silo stops and can wait no longer. A job that stops for it
+    /// must throw.
+    /// </param>
     Task RunAsync(TInput input, JobContext job, CancellationToken cancellationToken);
 }
 

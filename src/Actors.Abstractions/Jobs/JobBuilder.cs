@@ -57,10 +57,10 @@ public sealed class JobBuilder<TInput>
         return this;
     }
 
-    /// <summary>Sets how long an attempt may take. Then its token is signalled, and it is retried. 10 ms to 1 h. Default: 1 h.</summary>
+    /// <summary>Sets how long an attempt may take. Then its token is signalled. 10 ms to 7 days. Default: 1 h.</summary>
     /// <remarks>
-    /// If the job ignores its token, its silo starts no other attempt while it runs. If it returns before its attempts are used up, it has
-    /// succeeded.
+    /// The job keeps its slot and its <see cref="Hold"/> until its method ends. If the method throws, the job is retried. If it returns,
+    /// the job has failed, because nothing tells whether it has done all its work.
     /// </remarks>
     public JobBuilder<TInput> Timeout(TimeSpan timeout)
     {

@@ -18,6 +18,8 @@ internal static class JobPlan
     /// <summary>The code of a job that has thrown <see cref="JobFailedException"/>.</summary>
     internal const string FailedCode = "job-failed";
 
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(7);
+
     /// <summary>How long a job is kept after its end, and its id with it.</summary>
     internal static TimeSpan Retention { get; } = TimeSpan.FromDays(30);
 
@@ -33,8 +35,16 @@ internal static class JobPlan
     /// <summary>Returns everything that is wrong with the job's settings.</summary>
     internal static ImmutableArray<string> Validate(SagaPlan plan)
     {
-        var faults = plan.Steps.SelectMany(step => SagaRules.Validate(step, afterPivot: false)).Select(fault => $"It {fault}");
+        var faults = plan.Steps.SelectMany(Validate).Select(fault => $"It {fault}");
         if (Names.ValidateType("job name", plan.Definition) is not { } name) return [.. faults];
         return [$"{name.Detail} Name it with [Job] on its input.", .. faults];
+    }
+
+    /// <summary>A job's timeout can be longer than that of a step.</summary>
+    private static IEnumerable<string> Validate(SagaPlanStep step)
+    {
+        var isInRange = step.Timeout >= SagaRules.TimeoutMin && step.Timeout <= TimeoutMax;
+        if (!isInRange) yield return $"has a timeout of {step.Timeout}. Use 10 ms to 7 days.";
+        foreach (var fault in SagaRules.Validate(step with { Timeout = SagaRules.DurationMax }, afterPivot: false)) yield return fault;
     }
 }

@@ -16,6 +16,7 @@ internal sealed record PlanRules
         HasNothingToUndo = true,
         YieldsLocksWhenIdle = true,
         KeepsAttemptsAcrossWaits = true,
+        IsSuspectedEarly = true,
     };
 
     /// <summary>What messages call it.</summary>
@@ -38,6 +39,9 @@ internal sealed record PlanRules
 
     /// <summary>Whether its attempts still count after it has waited for a lock.</summary>
     internal bool KeepsAttemptsAcrossWaits { get; private init; }
+
+    /// <summary>Whether it runs apart from other suspects after its second crash, instead of only before its last one.</summary>
+    internal bool IsSuspectedEarly { get; private init; }
 
     /// <summary>Whether its requests can have idempotency keys of their own.</summary>
     internal bool MaySetOwnKeys { get; private init; }

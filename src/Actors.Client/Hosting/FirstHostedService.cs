@@ -1,9 +1,11 @@
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
 
 /// <summary>Is registered before all other hosted services, so the host starts it first and stops it last.</summary>
-internal sealed class FirstHostedService(OrleansLifetime lifetime, ILogger<ActorsClient> logger) : LifecycleService
+internal sealed class FirstHostedService(OrleansLifetime lifetime, IOptions<HostOptions> host, ILogger<ActorsClient> logger) : LifecycleService
 {
     private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _stops;
@@ -22,7 +24,14 @@ internal sealed class FirstHostedService(OrleansLifetime lifetime, ILogger<Actor
         return Task.CompletedTask;
     }
 
-    public override async Task StopAsync(CancellationToken cancellationToken)
+    // Services that stop concurrently have no order, so only the next phase comes after all of them.
+    public override Task StopAsync(CancellationToken cancellationToken)
+        => host.Value.ServicesStopConcurrently ? Task.CompletedTask : StopOrleansAsync(cancellationToken);
+
+    public override Task StoppedAsync(CancellationToken cancellationToken)
+        => host.Value.ServicesStopConcurrently ? StopOrleansAsync(cancellationToken) : Task.CompletedTask;
+
+    private async Task StopOrleansAsync(CancellationToken cancellationToken)
     {
         // A WebApplicationFactory and the application's Run stop the host at the same time, and each calls every hosted service.
         if (Interlocked.Decrement(ref _stops) <= 0) _othersStopped.TrySetResult();

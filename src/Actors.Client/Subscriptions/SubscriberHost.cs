@@ -1,4 +1,5 @@
 using Actors.Feed;
+using Actors.Hosting;
 using Actors.Leaders.Partitions;
 using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
@@ -26,6 +27,9 @@ internal sealed record SubscriberSettings(
 {
     /// <summary>How long a lane that stops waits before it cancels its deliveries.</summary>
     internal TimeSpan Grace { get; init; } = System.Threading.Timeout.InfiniteTimeSpan;
+
+    /// <summary>Takes the place of <see cref="Grace"/> when the process stops; null if a repeated delivery does no harm.</summary>
+    internal HostShutdown? Shutdown { get; init; }
 
     /// <summary>Whether all events of a batch have the same context. A webhook gets none, so only subscribers need that.</summary>
     internal bool SeparatesContexts { get; init; }

@@ -25,6 +25,7 @@ internal sealed class SubscriberService : BackgroundService
     private readonly LoopReporter _loops;
     private readonly ILogger _logger;
     private readonly SubscriberHost _host;
+    private readonly HostShutdown _shutdown;
     private readonly ConcurrentDictionary<IReadOnlyList<FeedEvent>, DeliveryRefusals> _running = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="settings">The settings that the options resulted in.</param>
@@ -47,8 +48,9 @@ internal sealed class SubscriberService : BackgroundService
         var logger = services.GetRequiredService<ILogger<SubscriberHost>>();
         _logger = logger;
         _loops = new LoopReporter(_name, _calls, time, logger);
+        _shutdown = services.GetRequiredService<HostShutdown>();
         _host = new SubscriberHost(
-            settings,
+            settings with { Shutdown = _shutdown },
             new HandlerTarget(HandleAsync, services.GetRequiredService<BackgroundBudget>(), LeaveAsync),
             services.GetRequiredService<ActorsClient>(),
             time,
@@ -58,7 +60,11 @@ internal sealed class SubscriberService : BackgroundService
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (_calls.Lifetime() is { } orleans && !await orleans.WaitForPlaceAsync(stoppingToken).ConfigureAwait(false)) return;
-        await _host.RunAsync(stoppingToken).ConfigureAwait(false);
+
+        // The host would stop this service only after others, such as the one that waits for jobs.
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, _shutdown.Begun);
+        using var work = _shutdown.EnterWork();
+        await _host.RunAsync(stopping.Token).ConfigureAwait(false);
     }
 
     private Task LeaveAsync(IReadOnlyList<FeedEvent> events)
@@ -71,6 +77,9 @@ internal sealed class SubscriberService : BackgroundService
         try
         {
             await RunSubscriberAsync(events, term, refusals, cancellationToken).ConfigureAwait(false);
+
+            // A handler that sees its token may return without having done its work.
+            _shutdown.Signalled.ThrowIfCancellationRequested();
         }
         finally
         {

@@ -52,6 +52,7 @@ public static class ActorsSiloBuilderExtensions
         silo.Services.AddSessions();
         silo.Services.AddSubscriptions();
         silo.AddStorageForGrains();
+        silo.Services.AddDrain();
         if (BuildTool.IsRunning) silo.Services.RemoveBackgroundWork(others);
         var actors = new ActorsBuilder(silo.Services);
 
@@ -68,6 +69,11 @@ public static class ActorsSiloBuilderExtensions
             .Where(service => !typeof(StartupStep).IsAssignableFrom(service.ImplementationType));
         foreach (var service in work.ToList()) services.Remove(service);
     }
+
+    private static void AddDrain(this IServiceCollection services) => services
+        .AddGrainService<SiloDrainService>()
+        .AddSingleton<SiloDrain>()
+        .AddHostedService(provider => provider.GetRequiredService<SiloDrain>());
 
     private static void AddOverview(this IServiceCollection services) => services
         .AddSingleton<OverviewReader>()

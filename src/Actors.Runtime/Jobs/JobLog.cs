@@ -24,6 +24,29 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
 
     internal void NotCancelled() => LogNotCancelled(job, id);
 
+    internal void Overruns() => LogOverruns(job, id);
+
+    internal void CutOff() => LogCutOff(job, id);
+
+    internal void Suspected(int processes) => LogSuspected(job, id, processes);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' still runs, although its token is signalled. It keeps its slot and its Hold until it ends. "
+            + "Pass the token on, or raise the job's Timeout.")]
+    private partial void LogOverruns(string job, string jobId);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' is interrupted, because its silo stops. It will run again. "
+            + "To let such jobs finish, raise the host's ShutdownTimeout.")]
+    private partial void LogCutOff(string job, string jobId);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' has run in {Processes} processes that crashed. It runs again, while other such work waits.")]
+    private partial void LogSuspected(string job, string jobId, int processes);
+
     [LoggerMessage(Message = "Job '{Job}/{JobId}': attempt {Attempt} failed ({Code}): {Detail}")]
     private partial void LogAttemptFailed(
         LogLevel level, Exception? exception, string job, string jobId, int attempt, string code, string detail);

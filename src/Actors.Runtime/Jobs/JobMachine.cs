@@ -3,7 +3,7 @@ using Actors.Storage;
 
 namespace Actors.Jobs;
 
-/// <summary>Decides the cancellation and the progress of a job. The README has the rules.</summary>
+/// <summary>Decides the cancellation, the progress and the overrun of a job. The README has the rules.</summary>
 internal static class JobMachine
 {
     /// <summary>Ends the job. If an attempt is in flight, only its end tells whether the job has succeeded, so this waits for it.</summary>
@@ -35,6 +35,16 @@ internal static class JobMachine
         if (job.Progress == progress) return SagaDecisions.Keep(context.Image);
         var reported = saga with { Job = job with { Progress = progress } };
         return SagaDecisions.Write(context.Image, reported, SagaAction.None.Instance, DueChange.Keep);
+    }
+
+    /// <summary>Shows that the method of a job runs on, although its token is signalled.</summary>
+    public static SagaDecision NoteOverrun(DecisionContext context, TimeSpan timeout)
+    {
+        if (context.Saga is not { } job || !job.Phase().HasDriver()) return SagaDecisions.Keep(context.Image);
+        var detail = $"The job still runs, although its token is signalled. Its timeout is {timeout}. It keeps its slot and its Hold "
+            + "until its method ends or its silo restarts.";
+        var noted = job with { LastError = new SagaError(job.Step, SagaErrorCodes.Timeout, detail) };
+        return SagaDecisions.Write(context.Image, noted, SagaAction.None.Instance, DueChange.Keep);
     }
 
     /// <summary>Returns why a job cannot be cancelled or retried now, in the words of jobs; otherwise null.</summary>

@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Hosting;
 using Actors.RateLimits;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
@@ -7,7 +8,7 @@ using Actors.Storage;
 namespace Actors.Jobs;
 
 /// <summary>What the jobs of a silo share.</summary>
-internal sealed record JobLimiters(JobRoom Room, JobSlots Slots, PermitQueues Permits, StoreListings Store);
+internal sealed record JobLimiters(JobRoom Room, JobSlots Slots, PermitQueues Permits, StoreListings Store, HostShutdown Shutdown);
 
 /// <summary>
 /// Connects one activation of a job to its silo's limits and to the queue. A write gives the job a driver only together with a ticket.
@@ -143,6 +144,7 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
     private bool MayGoOn(DecisionContext context, SagaState job, SagaAction action)
     {
         if (ownClass is null) return action is not SagaAction.Call;
+        if (silo.Shutdown.HasBegun) return action is not (SagaAction.Call or SagaAction.Delay);
         if (action is SagaAction.Delay) return _ticket is not null && Room.TryPause(_ticket);
         if (action is not SagaAction.Call) return true;
 
@@ -164,6 +166,7 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
     /// <summary>Returns null if the job will probably be pulled at once, or waits for a lock, which its description shows.</summary>
     private string? ExplainWait()
     {
+        if (silo.Shutdown.HasBegun) return null;
         if (ownClass?.Limits is not { HoldPermits: null } limits) return null;
         if (limits.RateLimit is not { } rate) return NoSlot;
         return Room.HasBacklog(ownClass) ? CallTurn.Explain(rate) : null;

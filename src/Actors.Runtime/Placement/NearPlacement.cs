@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,6 +31,8 @@ internal sealed class NearPlacementDirector(GrainShare share, IOptions<RecordSto
     private readonly IPlacementDirector _byHash = services.GetRequiredKeyedService<IPlacementDirector>(typeof(HashBasedPlacement));
     private volatile DatabasePlacement? _byDatabase;
 
+    private SiloDrain Drain => field ??= services.GetRequiredService<SiloDrain>();
+
     private IPlacementNeeds Needs => field ??= services.GetRequiredService<IPlacementNeeds>();
 
     public async Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
@@ -42,10 +45,18 @@ internal sealed class NearPlacementDirector(GrainShare share, IOptions<RecordSto
     private Task<SiloAddress> ChooseAsync(PlacementTarget target, IPlacementContext context, SiloAddress[] silos)
     {
         var hinted = IPlacementDirector.GetPlacementHint(target.RequestContextData, silos) is not null;
+        if (!hinted && FindSuccessor(silos) is { } successor) return Task.FromResult(successor);
         if (!hinted && ChooseByDatabase(target.GrainIdentity, silos) is { } silo) return Task.FromResult(silo);
         return !hinted && !share.IsOver && context.LocalSiloStatus == SiloStatus.Active && silos.Contains(context.LocalSilo)
             ? Task.FromResult(context.LocalSilo)
             : _byHash.OnAddActivation(ByHash, target, context);
+    }
+
+    /// <summary>A stopping silo can remain a gateway for minutes, and would hand over each saga that it starts.</summary>
+    private SiloAddress? FindSuccessor(SiloAddress[] silos)
+    {
+        if (!Drain.Shutdown.HasBegun) return null;
+        return Drain.FindSuccessor() is { } successor && silos.Contains(successor) ? successor : null;
     }
 
     private SiloAddress? ChooseByDatabase(GrainId grain, SiloAddress[] silos)

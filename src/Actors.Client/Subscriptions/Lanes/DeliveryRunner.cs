@@ -27,11 +27,19 @@ internal sealed partial class DeliveryRunner(
 
         // On another thread, because a handler may block.
         var attempt = Task.Run(() => AttemptAsync(delivery, abandoned), CancellationToken.None);
+        var givenUp = settings.Shutdown?.GivenUp ?? CancellationToken.None;
         try
         {
             // A handler at a breakpoint must not get the same event again.
             var limit = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : settings.Timeout + Grace;
-            return await attempt.WaitAsync(limit, time, CancellationToken.None).ConfigureAwait(false);
+            var outcome = await attempt.WaitAsync(limit, time, givenUp).ConfigureAwait(false);
+            var isInterrupted = outcome is not DeliveryOutcome.Handled && settings.Shutdown is { Signalled.IsCancellationRequested: true };
+            return isInterrupted ? Interrupted(delivery.Events[0]) : outcome;
+        }
+        catch (OperationCanceledException) when (givenUp.IsCancellationRequested)
+        {
+            await target.LeaveAsync(delivery).ConfigureAwait(false);
+            return Interrupted(delivery.Events[0]);
         }
         catch (TimeoutException)
         {
@@ -67,6 +75,12 @@ internal sealed partial class DeliveryRunner(
     {
         if (await attempt.ConfigureAwait(false) is not DeliveryOutcome.Failed { Cause: { } cause }) return;
         LogFailedLate(cause, settings.Name, first.Type, first.Kind, first.Key, first.Id);
+    }
+
+    private DeliveryOutcome.Returned Interrupted(FeedEvent first)
+    {
+        LogInterrupted(settings.Name, first.Type, first.Kind, first.Key, first.Id);
+        return new DeliveryOutcome.Returned();
     }
 
     private bool IsSkipped(FeedEvent received) => settings.Configuration.Skips(received);
@@ -120,4 +134,10 @@ internal sealed partial class DeliveryRunner(
         Level = LogLevel.Warning,
         Message = "Subscription '{Subscription}': the handler of the event '{Type}' of {Kind} '{Key}' ({Id}) failed after its timeout.")]
     private partial void LogFailedLate(Exception exception, string subscription, string type, string kind, string key, Guid id);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Subscription '{Subscription}': the event '{Type}' of {Kind} '{Key}' ({Id}) is interrupted, because the process stops. "
+            + "It is delivered again. To let such work finish, raise the host's ShutdownTimeout.")]
+    private partial void LogInterrupted(string subscription, string type, string kind, string key, Guid id);
 }

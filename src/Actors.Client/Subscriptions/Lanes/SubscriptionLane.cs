@@ -32,8 +32,8 @@ internal sealed partial class SubscriptionLane(
     internal async Task RunAsync(Action superseded, CancellationToken stopping)
     {
         using var ended = new CancellationTokenSource();
-        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(owned.Lost);
-        using var grace = stopping.Register(() => abandoned.CancelAfter(settings.Grace));
+        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(owned.Lost, settings.Shutdown?.Signalled ?? default);
+        using var grace = stopping.Register(BeginGrace);
         try
         {
             await DriveAsync(superseded, stopping, abandoned.Token, ended.Token).ConfigureAwait(false);
@@ -48,14 +48,23 @@ internal sealed partial class SubscriptionLane(
         }
         finally
         {
-            abandoned.CancelAfter(settings.Grace);
+            BeginGrace();
             await ended.CancelAsync().ConfigureAwait(false);
             await Task.WhenAll(_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_permit is { IsCompletedSuccessfully: true }) TakePermit()?.Dispose();
         }
+
+        void BeginGrace()
+        {
+            if (settings.Shutdown is not { HasBegun: true }) abandoned.CancelAfter(settings.Grace);
+        }
     }
 
-    private bool IsOver(CancellationToken stopping) => stopping.IsCancellationRequested || owned.Lost.IsCancellationRequested;
+    private bool IsOver(CancellationToken stopping)
+    {
+        if (settings.Shutdown is { HasBegun: true }) return true;
+        return stopping.IsCancellationRequested || owned.Lost.IsCancellationRequested;
+    }
 
     private async Task DriveAsync(Action superseded, CancellationToken stopping, CancellationToken abandoned, CancellationToken ended)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using Actors.Hosting;
 using Actors.RateLimits;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
@@ -9,7 +10,7 @@ namespace Actors.Jobs;
 /// <summary>
 /// Decides which jobs this silo loads. It only spares memory and writes: <see cref="JobSlots"/>, permits and locks enforce the limits.
 /// </summary>
-internal sealed class JobRoom(SagaRegistry registry, JobSlots slots)
+internal sealed class JobRoom(SagaRegistry registry, JobSlots slots, HostShutdown shutdown)
 {
     private const int PulledMax = 500;
 
@@ -144,6 +145,8 @@ internal sealed class JobRoom(SagaRegistry registry, JobSlots slots)
         lock (_lock)
         {
             List<ClassShare> shares = [.. _loads.Values.OrderBy(load => load.LastTurn).Select(ShareOf)];
+            if (shutdown.HasBegun) return shares;
+
             var hungry = shares.FindAll(share => share.Backlog == JobBacklog.Ready);
             var used = shares.Sum(share => share.SlotsUsed);
             foreach (var share in hungry) share.Room = RoomOf(share, used);

@@ -95,7 +95,18 @@ internal sealed class RoundRunner(
         var progress = first.State.Job is null ? null : new ProgressWriter(committer, log, stopping);
         var calls = await PrepareAsync(progress is null ? first : first with { OnProgress = progress.Report });
         var batch = first.Attempt.Item is null ? null : new BatchReplies(first.State.BytesLeft());
-        var finished = await committer.Round.RunAsync(calls.Select(call => AttemptAsync(call, batch, stopping)), stopping);
+        List<Task<FinishedAttempt>> attempts = new(calls.Count);
+        FinishedAttempt[] finished;
+        try
+        {
+            finished = await committer.Round.RunAsync(calls.Select(Begin), stopping);
+        }
+        catch (OperationCanceledException) when (sender.Drain is { HasInterrupted: true })
+        {
+            await StoreResultsAsync(first, attempts, batch);
+            throw;
+        }
+
         try
         {
             if (progress is not null) await progress.CloseAsync();
@@ -105,6 +116,23 @@ internal sealed class RoundRunner(
         {
             foreach (var attempt in finished) attempt.Span?.Dispose();
         }
+
+        Task<FinishedAttempt> Begin(StepCall call)
+        {
+            var attempt = AttemptAsync(call, batch, stopping);
+            attempts.Add(attempt);
+            return attempt;
+        }
+    }
+
+    /// <summary>Stores the results of a round that the silo's stop has interrupted, so that only its other requests are repeated.</summary>
+    private async Task StoreResultsAsync(StepCall first, List<Task<FinishedAttempt>> attempts, BatchReplies? batch)
+    {
+        var finished = await Task.WhenAll(attempts.Where(attempt => attempt.IsCompletedSuccessfully));
+        foreach (var attempt in finished) attempt.Span?.Dispose();
+        var results = finished.Where(one => one.Ended.Outcome is CallOutcome.Done);
+        EndedAttempt[] done = [.. results.Select(one => (batch is null ? one : one.WithResultFrom(batch)).Ended)];
+        if (done.Length > 0) await CommitOutcomesAsync(first, done);
     }
 
     /// <summary>Makes the commands of the round, and stores the fingerprints that the write which has opened the round lacks.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Actors.Erasure;
+using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
@@ -31,7 +32,9 @@ internal sealed class SagaDriver(
     private Task _run = Task.CompletedTask;
     private TaskCompletionSource? _budgeted;
     private CancellationTokenSource? _delay;
+    private IDisposable? _suspectSeat;
     private long _reportedVersion;
+    private bool _hasHandedOver;
     private bool _hasChanged;
     private bool _isWaking;
     private bool _isBackground;
@@ -40,6 +43,8 @@ internal sealed class SagaDriver(
     internal Task Ended => _ended.Task;
 
     internal Task Running => _run;
+
+    private StepDrain? Drain => sender.Drain;
 
     /// <summary>Begins to execute the saga, or reacts to a change if it already does. Call it after the write of the change.</summary>
     /// <param name="isBackground">Whether a sweeper has woken the saga, and nothing else limits how many of them run.</param>
@@ -101,27 +106,53 @@ internal sealed class SagaDriver(
                 SagaPhase.Absent or SagaPhase.Stuck => Task.CompletedTask,
                 SagaPhase.Ended => ExpireAsync(saga!),
                 _ when !_run.IsCompleted && !saga!.IsLate(committer.Now) => committer.CommitAsync(SagaMachine.Renew),
+                _ when IsLeftToOthers(saga!) => MoveOnAsync(),
                 _ => TakeOverAsync(saga!),
             });
         }
         finally
         {
             _isWaking = false;
+            if (_run.IsCompleted) LeaveSuspectSeat();
         }
 
         // The sweeper waits with the saga. Otherwise it would load a backlog faster than the budget lets it run.
         if (_budgeted is { } budgeted) await budgeted.Task;
     }
 
+    /// <summary>Continues or moves a saga that the stop of this silo has handed over, because a caller now waits for it.</summary>
+    internal async Task WakeForCallerAsync()
+    {
+        if (Drain is not { HasBegun: true } || committer.Now.IsPaused) return;
+        if (committer.Saga is not { Rules.WaitsInQueue: false } saga || saga.Phase() != SagaPhase.HandedOver) return;
+        await _run;
+        await WakeAsync();
+    }
+
+    /// <summary>Signals the tokens of the current calls, and ends the driver. It can be called on any thread.</summary>
+    internal void Signal() => _stopping.CancelInBackground(log.Logger);
+
     /// <summary>Stops waiting for the current calls, and hands the saga over to the next activation.</summary>
     internal async Task StopAsync()
     {
-        if (_stopping.IsCancellationRequested) return;
         await _stopping.CancelAsync();
         await _run;
+        await HandOverOnceAsync(SagaMachine.HandOver);
+    }
+
+    public void Dispose()
+    {
+        LeaveSuspectSeat();
+        _stopping.Dispose();
+    }
+
+    private async Task HandOverOnceAsync(Func<DecisionContext, SagaDecision> decide)
+    {
+        if (_hasHandedOver) return;
+        _hasHandedOver = true;
         try
         {
-            await committer.CommitAsync(SagaMachine.HandOver);
+            await committer.CommitAsync(decide);
         }
         catch (RecordFaultException exception)
         {
@@ -129,7 +160,48 @@ internal sealed class SagaDriver(
         }
     }
 
-    public void Dispose() => _stopping.Dispose();
+    /// <summary>Hands the saga over when the calls that the silo's stop has interrupted have ended, or can be awaited no longer.</summary>
+    private async Task HandOverInterruptedAsync(StepDrain drain)
+    {
+        if (drain.HasInterruptedCalls) log.CutOff(committer.Saga!);
+        var mayStillRun = await drain.WaitForInterruptedAsync();
+        if (mayStillRun > TimeSpan.Zero) await HandOverOnceAsync(context => SagaMachine.HandOverAfter(context, mayStillRun));
+        else await HandOverOnceAsync(SagaMachine.HandOver);
+    }
+
+    /// <summary>Whether a due saga stays due for another silo, because this one stops. A job is taken over, and so put into the queue.</summary>
+    private bool IsLeftToOthers(SagaState saga) => _run.IsCompleted && !saga.Rules.WaitsInQueue && Drain is { HoldsBack: true };
+
+    private Task MoveOnAsync()
+    {
+        Drain!.MoveOn();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Whether the saga's next round has a method or a request that this silo may no longer begin.</summary>
+    private bool IsHeldBackByStop(SagaState saga, SagaPlan plan)
+    {
+        if (Drain is not { HoldsBack: true }) return false;
+        var steps = SagaRounds.NextAttempts(saga, plan).Select(attempt => plan.Steps[attempt.Step]);
+        return steps.Any(step => StepDrain.Concerns(saga.Direction == SagaDirection.Forward ? step.Do : step.Undo));
+    }
+
+    /// <summary>Returns whether a suspect may get a driver now. It then has the seat until its step or its driver ends.</summary>
+    private async Task<bool> TryTakeSuspectSeatAsync()
+    {
+        if (_suspectSeat is not null || sender.Limits is not { } limits) return true;
+        var before = committer.Saga;
+        _suspectSeat = await limits.Suspects.TryTakeAsync();
+
+        // An operator or a notice can have acted during the wait.
+        return _suspectSeat is not null && ReferenceEquals(before, committer.Saga);
+    }
+
+    private void LeaveSuspectSeat()
+    {
+        _suspectSeat?.Dispose();
+        _suspectSeat = null;
+    }
 
     /// <summary>Ends the delay before the next attempt and the waits for slots, so that the driver looks at the saga again.</summary>
     private void EndWaits()
@@ -166,8 +238,14 @@ internal sealed class SagaDriver(
         }
 
         var driverEnded = before.Driver is { } driver && host.HasEnded(driver);
+
+        // The write that counts a crash leaves a suspect without a driver. Only the next take-over can run it.
+        var runsAsSuspect = !driverEnded && committer.IsSuspect && !before.IsLate(committer.Now);
+        if (runsAsSuspect && !await TryTakeSuspectSeatAsync()) return;
+
         var reply = await committer.CommitAsync(context => SagaMachine.TakeOver(context with { KnownPlan = plan }, driverEnded));
         if (driverEnded) SagaInstruments.TakenOver(before.Definition);
+        if (runsAsSuspect && reply.Action is SagaAction.Call) log.Suspected(before);
 
         var phase = reply.Image.State.Phase();
         _ = duties?.RunAsync();
@@ -218,7 +296,8 @@ internal sealed class SagaDriver(
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            // The activation ends. The next one repeats the call under its request id.
+            // The activation or the silo ends. The next activation repeats the call under its request id.
+            if (Drain is { HasInterrupted: true } drain) await HandOverInterruptedAsync(drain);
         }
         catch (RecordFaultException exception)
         {
@@ -232,6 +311,8 @@ internal sealed class SagaDriver(
         }
         finally
         {
+            LeaveSuspectSeat();
+            Drain?.EndRound(duties?.Running);
             _ = committer.Turn?.OnDriverStoppedAsync(duties?.Running ?? Task.CompletedTask, () => committer.Saga);
         }
     }
@@ -253,6 +334,13 @@ internal sealed class SagaDriver(
                 return;
             }
 
+            if (reply.Action is SagaAction.Call && IsHeldBackByStop(saga, blueprint.Plan))
+            {
+                await committer.CommitAsync(SagaMachine.HandOver);
+                Drain!.MoveOn();
+                return;
+            }
+
             reply = reply.Action switch
             {
                 // An operator has acted during the commit of the last decision.
@@ -262,7 +350,9 @@ internal sealed class SagaDriver(
                 SagaAction.Delay delay => await DelayAsync(blueprint.Plan, delay.For),
                 _ => throw new UnreachableException($"Unknown action {reply.Action}."),
             };
-            _ = duties?.RunAsync();
+            var discharging = duties?.RunAsync();
+            Drain?.EndRound(discharging);
+            if (!committer.IsSuspect) LeaveSuspectSeat();
         }
 
         if (reply.Action is SagaAction.AwaitBuild wait) await LeaveAsync(wait.Why);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Erasure;
+using Actors.Hosting;
 using Actors.Jobs;
 using Actors.Leases;
 using Actors.Records;
@@ -28,6 +29,7 @@ internal sealed class SagaGrain(
     MethodsInProgress inProgress,
     JobLimiters jobLimiters,
     JobSilos jobSilos,
+    SiloDrain siloDrain,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     RecordType<SagaState> recordType,
@@ -38,13 +40,14 @@ internal sealed class SagaGrain(
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
     // The activation is kept during a call, even under memory pressure. Otherwise the saga would send a slow call again and again.
-    private static readonly TimeSpan AwakeInCall = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AwakeInCall = TimeSpan.FromDays(365);
     private static readonly TimeSpan AwakeAfterCall = TimeSpan.FromSeconds(1);
 
     private readonly SagaOptions _options = options.Value;
     private SagaCommitter? _committer;
     private SagaDriver? _driver;
     private DutyRunner? _duties;
+    private StepDrain? _drain;
     private int _calls;
 
     public string Process { get; } = local.SiloAddress.ToParsableString();
@@ -87,6 +90,7 @@ internal sealed class SagaGrain(
         var isJob = Committer.Saga?.Rules.WaitsInQueue ?? registry.Jobs.Find(Definition) is not null;
         if (isJob) BecomeJob();
 
+        _drain = new StepDrain(siloDrain, () => Committer.Saga, MoveTo) { OnSignalled = () => Driver.Signal() };
         var sender = new StepSender(this, Committer.Round, transport.TimeOf(Key), transport.LimitsOf(Key))
         {
             OnLateException = log.ThrewLate,
@@ -94,6 +98,8 @@ internal sealed class SagaGrain(
             OnOldKey = log.OldKey,
             ResolveDeadlock = () => Deadlocks.Resolve(),
             Turn = Committer.Turn,
+            Overrun = isJob ? new JobOverrun(Committer, log, transport.TimeOf(Key)) : null,
+            Drain = _drain,
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
         _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);
@@ -114,6 +120,7 @@ internal sealed class SagaGrain(
 
     public void Dispose()
     {
+        _drain?.Dispose();
         _driver?.Dispose();
         _committer?.Turn?.Dispose();
     }
@@ -184,6 +191,8 @@ internal sealed class SagaGrain(
         if (!IsOver)
         {
             var awaited = waiter is null ? Driver.Ended : Task.WhenAny(Driver.Ended, waiter.Released);
+            using var caller = _drain!.AddWaiter();
+            await Driver.WakeForCallerAsync();
             await WatchAsync(awaited, wait < WaitMax ? wait : WaitMax, cancellationToken);
         }
 

@@ -7,6 +7,8 @@ namespace Actors.Sagas;
 /// <summary>Writes the log entries of one saga. An exception of the application's code is logged with its stack trace.</summary>
 internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 {
+    internal ILogger Logger => logger;
+
     /// <summary>Adds the saga, its step and its context to all entries, also those of the application, until it is disposed.</summary>
     internal IDisposable? BeginScope(SagaState saga, string step) => logger.BeginScope(saga.Job is null
         ? new CallLogScope(saga.Context, new("Saga", saga.Definition), new("SagaId", key.Key), new("Step", step))
@@ -74,6 +76,22 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         new JobLog(saga.Definition, key.Key, logger).NotCancelled();
     }
 
+    internal void Overruns(SagaState job) => new JobLog(job.Definition, key.Key, logger).Overruns();
+
+    internal void CutOff(SagaState saga)
+    {
+        using var scope = BeginScope(saga, saga.Step ?? "");
+        if (saga.Job is null) LogCutOff(key, saga.Step);
+        else new JobLog(saga.Definition, key.Key, logger).CutOff();
+    }
+
+    internal void Suspected(SagaState saga)
+    {
+        using var scope = BeginScope(saga, saga.Step ?? "");
+        if (saga.Job is null) LogSuspected(key, saga.Step, saga.TakeOvers);
+        else new JobLog(saga.Definition, key.Key, logger).Suspected(saga.TakeOvers);
+    }
+
     internal void ProgressLost(Exception exception) => LogProgressLost(exception, key);
 
     internal void Interrupted(Exception exception) => LogFault(exception, key);
@@ -97,6 +115,17 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         Level = LogLevel.Error,
         Message = "Saga '{Key}': step '{Step}' (undo: {Undo}), attempt {Attempt} failed ({Code}). The saga has given the step up.")]
     private partial void LogGaveUp(Exception exception, RecordKey key, string step, bool undo, int attempt, string code);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}': step '{Step}' is interrupted, because its silo stops. It will be repeated. "
+            + "To let such steps finish, raise the host's ShutdownTimeout.")]
+    private partial void LogCutOff(RecordKey key, string? step);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}': step '{Step}' has run in {Processes} processes that crashed. It runs again, while other such work waits.")]
+    private partial void LogSuspected(RecordKey key, string? step, int processes);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}': a step's method failed after the saga had stopped waiting for it.")]
     private partial void LogThrewLate(Exception exception, RecordKey key);

@@ -145,6 +145,10 @@ internal static class SagaMachine
         if (taken.IsLate(now)) return SagaCompensation.MissDeadline(context, taken, context.Lease);
         if (context.FindStuck(taken, new SagaIncident.TakenOver(context.Options.TakeOversMax)) is { } stuck) return stuck;
         if (driverEnded) taken = taken.AddHistory(now, "take-over", "accepted", taken.Step);
+        if (driverEnded && SagaSuspects.IsSuspect(taken, context.Options))
+        {
+            return SagaDecisions.Write(context.Image, SagaSuspects.SetAside(taken), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+        }
 
         // The signal that ends the step can have arrived while the saga waited for another build.
         var hasSignal = taken.Direction == SagaDirection.Forward && SagaSignals.EndsAttempts(taken, plan.Steps[taken.Cursor]);
@@ -159,6 +163,16 @@ internal static class SagaMachine
         // It has no driver, and no lease to end.
         if (context.Saga!.Job?.Place is not null) return SagaDecisions.Keep(context.Image);
         return SagaDecisions.Write(context.Image, context.Interrupt(context.Saga), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+    }
+
+    /// <summary>Hands over a saga whose method still runs, so that it is repeated only when this process has ended.</summary>
+    public static SagaDecision HandOverAfter(DecisionContext context, TimeSpan delay)
+    {
+        if (!context.Saga.Phase().HasDriver()) return SagaDecisions.Keep(context.Image);
+
+        var saga = context.Interrupt(context.Saga!);
+        var error = new SagaError(saga.Step, SagaErrorCodes.HeldBack, "It was interrupted, and waits until its silo has stopped.");
+        return context.Sleep(saga with { LastError = error }, until: context.Now.Utc + delay);
     }
 
     /// <summary>Lets the saga wait for a silo with another build, because this build cannot execute it.</summary>

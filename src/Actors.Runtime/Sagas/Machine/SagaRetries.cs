@@ -49,8 +49,8 @@ internal static class SagaRetries
             RetryAt = null,
         };
 
-        // A request that is held back keeps its place, and a method that has timed out may still run.
-        var isIdle = !shown.Failure.Kind.IsPending() && shown.Failure.Code != SagaErrorCodes.Timeout;
+        // A request that is held back keeps its place.
+        var isIdle = !shown.Failure.Kind.IsPending();
         if (isStored) return context.Sleep(isIdle ? SagaHolds.MakeWay(next) : next, until: context.Now.Utc + delay);
         return SagaDecisions.Write(context.Image, next, wait, DueChange.Keep);
     }

@@ -43,6 +43,19 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
         return HoldBack(detail, _queue.Postpone());
     }
 
+    /// <summary>Leaves the slot to a method that the saga no longer waits for.</summary>
+    internal void KeepSlotUntil(Task method)
+    {
+        _ = FreeAsync(_slot);
+        _slot = null;
+
+        async Task FreeAsync(IDisposable? slot)
+        {
+            await method.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            slot?.Dispose();
+        }
+    }
+
     public void Dispose()
     {
         ReturnPermit();
@@ -73,6 +86,11 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
         Permit = null;
     }
 }
+
+/// <summary>What the limits of a step or a job have given to one call.</summary>
+/// <param name="Permit">The permit; null without a rate limit.</param>
+/// <param name="KeepSlotUntil">Keeps the call's slot taken until a method has ended.</param>
+internal sealed record CallGrant(StepPermit? Permit, Action<Task> KeepSlotUntil);
 
 /// <summary>How the wait for the limits of a step has ended.</summary>
 internal enum TurnOutcome

@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Jobs;
 
 namespace Actors.Sagas.Targets;
 
@@ -13,8 +14,7 @@ internal sealed class MethodSteps : StepTarget
     internal static Exception? FindThrown(SagaCommand command, Exception caught) => caught switch
     {
         _ when command.Kind != SagaCommand.MethodKind => null,
-        StepMethodException => caught.InnerException,
-        TimeoutException => null,
+        StepMethodException or TimeoutException or ReturnedLateException => caught.InnerException,
         _ => caught,
     };
 

@@ -27,6 +27,8 @@ internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options
 
     internal AbandonedAttempts Abandoned { get; } = new(time);
 
+    internal SuspectSeat Suspects { get; } = new();
+
     internal CircuitBreaker BreakerOf(string destination) => _breakers.GetOrAdd(destination, _ => new CircuitBreaker(time));
 
     internal PermitQueue? QueueOf(StepRateLimit? limit) => limit is null ? null : permits?.Of(limit);

@@ -10,8 +10,8 @@ internal static class StepFailures
     internal const string NotWanted = "The request was not sent, because the saga has changed.";
 
     private const string DecideCondition = "For this saga, use 'mark-done' with the result true or false.";
-    private const string IgnoresToken = "The last attempt still runs after its timeout, so no other was made. "
-        + "Pass the cancellation token on, so that the job can stop. If it needs longer, raise its Timeout.";
+    private const string ReturnedLate = "It may have stopped halfway, or have finished. Retry the job if work is left, and otherwise "
+        + "cancel it. A job must throw if it stops for its token. If it needs longer, raise its Timeout.";
 
     private const int DetailLengthMax = 500;
 
@@ -43,7 +43,10 @@ internal static class StepFailures
         {
             TimeoutException => Create(
                 FailureKind.Unanswered, SagaErrorCodes.Timeout, $"The job did not end within its timeout of {step.Timeout}."),
-            StepMethodException { InnerException: null } => Create(FailureKind.Unanswered, SagaErrorCodes.Timeout, IgnoresToken),
+            ReturnedLateException => Create(
+                FailureKind.NeedsOperator,
+                SagaErrorCodes.Timeout,
+                $"The job has returned after its timeout of {step.Timeout}. {ReturnedLate}"),
             StepMethodException { InnerException: { } thrown }
                 => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, $"{thrown.GetType().Name}: {thrown.Message}"),
             _ => Of(exception, step),

@@ -14,6 +14,12 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <summary>Has the limits of a job; null for other sagas.</summary>
     internal JobTurn? Turn { get; init; }
 
+    /// <summary>Waits for a job's method beyond its timeout; null for other sagas.</summary>
+    internal JobOverrun? Overrun { get; init; }
+
+    /// <summary>Knows whether the silo stops; null for a saga that is simulated.</summary>
+    internal StepDrain? Drain { get; init; }
+
     /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
@@ -55,7 +61,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         Task<CommandReply> SendAdmittedAsync(StepPermit? permit)
         {
             stopping.ThrowIfCancellationRequested();
-            return SendAsync(step, command, call, timeout, stopping, permit);
+            return SendAsync(step, command, call, timeout, stopping, new CallGrant(permit, turn.KeepSlotUntil));
         }
     }
 
@@ -75,19 +81,20 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         if (wait == TurnOutcome.NoPermit) return round.Interrupted.IsCancellationRequested ? WaitsFor(command) : turn.Postpone();
         if (wait == TurnOutcome.NoSlot) return null;
         if (hasExpired) return limit is null ? WaitsFor(command) : null;
-        return await SendAsync(step, command, call, timeout, stopping, turn.Permit);
+        return await SendAsync(step, command, call, timeout, stopping, new CallGrant(turn.Permit, turn.KeepSlotUntil));
     }
 
-    /// <summary>Sends a command at once, unless the saga no longer wants it.</summary>
+    /// <summary>Sends a command at once, unless the saga no longer wants it or the silo stops.</summary>
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendAsync(
-        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping, StepPermit? permit = null)
+        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping, CallGrant? grant = null)
     {
+        if (Drain?.TryBegin(command) is false) return Task.FromResult(HeldBack(StepDrain.Reason));
         if (!round.TryLeave(step)) return Task.FromResult(HeldBack(StepFailures.NotWanted));
 
         var takesTurns = command.Kind == SagaCommand.MethodKind && step.Blueprint.Plan.HasSafeDefaults;
-        if (takesTurns && limits is not null) return CallMethodAsync(step, command, call, timeout, permit, stopping);
-        return CallAsync(command, call, timeout, method: null, permit, stopping);
+        if (takesTurns && limits is not null) return CallMethodAsync(step, command, call, timeout, grant, stopping);
+        return CallAsync(command, call, timeout, method: null, grant, stopping);
     }
 
     /// <summary>
@@ -95,27 +102,40 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// </summary>
     /// <exception cref="TimeoutException">There is no reply in time.</exception>
     internal Task<CommandReply> SendClaimAsync(SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping)
-        => CallAsync(command, call, timeout, method: null, permit: null, stopping);
+        => CallAsync(command, call, timeout, method: null, grant: null, stopping);
 
     /// <summary>Calls a method when no earlier attempt of it, or of the step that it undoes, runs in this process.</summary>
     private async Task<CommandReply> CallMethodAsync(
-        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, StepPermit? permit, CancellationToken stopping)
+        StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CallGrant? grant, CancellationToken stopping)
+    {
+        var givenUp = step.IsForward ? round.GivenUp : null;
+        if (await JoinEarlierAsync(step, timeout, stopping) is { } late) return late;
+        if (givenUp is { IsCompleted: true }) return Cancelled();
+        if (Drain is { HoldsBack: true }) return HeldBack(StepDrain.Reason);
+        return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), grant, stopping);
+    }
+
+    /// <summary>Waits for the abandoned attempts that a call must not overlap. Returns the reply of one that counts, or null.</summary>
+    private async Task<CommandReply?> JoinEarlierAsync(StepCall step, TimeSpan timeout, CancellationToken stopping)
     {
         var abandoned = limits!.Abandoned;
-        var givenUp = step.IsForward ? round.GivenUp : null;
+        if (Overrun is { } overrun)
+        {
+            // Its token was signalled, so its return would not show that the job's work is done.
+            if (abandoned.Find(step.RequestId) is { } earlier) await overrun.WaitAsync(earlier, timeout, stopping);
+            return null;
+        }
+
         try
         {
             if (step.Attempt.Undo) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
-            if (await abandoned.JoinAsync(step.RequestId, timeout, stopping) is { } late) return late;
+            return await abandoned.JoinAsync(step.RequestId, timeout, stopping);
         }
         catch (StepMethodException)
         {
             if (ResolveDeadlock() is { } deadlock) throw deadlock;
             throw;
         }
-
-        if (givenUp is { IsCompleted: true }) return Cancelled();
-        return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), permit, stopping);
     }
 
     private static CommandReply WaitsFor(SagaCommand command) => CallTurn.AskAgain(command.RateLimit!);
@@ -127,40 +147,23 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     }
 
     private async Task<CommandReply> CallAsync(
-        SagaCommand command, CommandCall call, TimeSpan timeout, MethodCall? method, StepPermit? permit, CancellationToken stopping)
+        SagaCommand command, CommandCall call, TimeSpan timeout, MethodCall? method, CallGrant? grant, CancellationToken stopping)
     {
         // A method may have waited for its earlier attempt since it got the permit.
-        if (permit?.TryUse() is false) return WaitsFor(command);
+        if (grant?.Permit?.TryUse() is false) return WaitsFor(command);
 
+        var isMethod = command.Kind == SagaCommand.MethodKind;
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var answer = host.SendAsync(command, call, abandoned.Token);
         try
         {
-            var waiting = answer.WaitAsync(timeout, time, stopping);
-
-            // The saga still waits for the method, because only its end can tell whether there is something to undo.
-            if (method?.GivenUp is { } givenUp && await Task.WhenAny(waiting, givenUp) == givenUp) await abandoned.CancelAsync();
-            var reply = await waiting;
-            if (reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused }) permit?.NoteAnswer();
-            return reply;
-        }
-        catch (TimeoutException) when (!answer.IsFaulted && IsDebugged())
-        {
-            return await answer.WaitAsync(stopping);
-        }
-        catch (TimeoutException)
-        {
-            // Before the cancellation, which can end the method's calls.
-            var deadlock = command.Kind == SagaCommand.MethodKind ? ResolveDeadlock() : null;
-            Abandon();
-            await abandoned.CancelAsync();
-            if (deadlock is not null) throw deadlock;
-            throw;
+            return await AwaitReplyAsync();
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             Abandon();
-            Turn?.KeepSlotUntil(answer);
+            Drain?.NoteInterrupted(command, answer);
+            await abandoned.CancelAsync();
             throw;
         }
         catch (OperationCanceledException) when (abandoned.IsCancellationRequested)
@@ -168,9 +171,50 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
             return Cancelled();
         }
 
+        async Task<CommandReply> AwaitReplyAsync()
+        {
+            try
+            {
+                var waiting = answer.WaitAsync(timeout, time, stopping);
+
+                // The saga still waits for the method, because only its end can tell whether there is something to undo.
+                if (method?.GivenUp is { } givenUp && await Task.WhenAny(waiting, givenUp) == givenUp) await abandoned.CancelAsync();
+                var reply = await waiting;
+                var isAnswer = reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
+                if (isAnswer) grant?.Permit?.NoteAnswer();
+                return reply;
+            }
+            catch (TimeoutException) when (!answer.IsFaulted && IsDebugged())
+            {
+                return await answer.WaitAsync(stopping);
+            }
+            catch (TimeoutException) when (isMethod && Overrun is { } overrun)
+            {
+                return answer.IsCompleted ? await answer : await OverrunAsync(overrun);
+            }
+            catch (TimeoutException)
+            {
+                // Before the cancellation, which can end the method's calls.
+                var deadlock = isMethod ? ResolveDeadlock() : null;
+                Abandon();
+                await abandoned.CancelAsync();
+                if (deadlock is not null) throw deadlock;
+                throw;
+            }
+        }
+
+        async Task<CommandReply> OverrunAsync(JobOverrun overrun)
+        {
+            var deadlock = ResolveDeadlock();
+            await abandoned.CancelAsync();
+            await overrun.WaitAsync(answer, timeout, stopping);
+            return deadlock is not null && !answer.IsCompletedSuccessfully ? throw deadlock : await JobOverrun.ReplyOfAsync(answer);
+        }
+
         void Abandon()
         {
             _ = ReportLateExceptionAsync(command, answer);
+            if (isMethod) grant?.KeepSlotUntil(answer);
             if (method is not null) limits!.Abandoned.Add(method.RequestId, answer);
         }
     }

@@ -13,7 +13,7 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
     /// <summary>How long deliveries may still take when their lane stops or moves. Its other keys wait meanwhile.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationTokenSource _stopping;
     private readonly SemaphoreSlim _concurrency;
     private readonly BackgroundBudget? _budget;
     private readonly SubscriptionConfiguration _configuration;
@@ -32,11 +32,16 @@ internal sealed class DestinationHost : IDeliveryTarget, IDisposable
         _webhook = to.Webhook is null ? null : ActivatorUtilities.CreateInstance<WebhookDelivery>(services, subscription.Name, to);
         _webhook?.Observe(subscription.Version);
 
+        // Only a webhook can notice a repeated delivery. Commands go on, because running work may wait for them.
+        var shutdown = _webhook is null ? null : services.GetRequiredService<HostShutdown>();
+        _stopping = CancellationTokenSource.CreateLinkedTokenSource(shutdown?.Begun ?? CancellationToken.None);
+
         var opened = new OpenSubscription(subscription.Events, From: null);
         var settings = new SubscriberSettings(subscription.Name, opened, to.Attempts, to.Timeout + Margin, to.Batch, Creates: false)
         {
             Configuration = _configuration,
             Grace = Grace,
+            Shutdown = shutdown,
         };
         var host = new SubscriberHost(
             settings,
