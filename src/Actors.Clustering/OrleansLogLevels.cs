@@ -24,6 +24,7 @@ internal static class OrleansLogLevels
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
         ("Actors.Sagas.SagaBuildService", LogLevel.Warning),
         ("Actors.Erasure.RunningMethodService", LogLevel.Warning),
+        ("Actors.Hosting.SiloDrainService", LogLevel.Warning),
 
         // Twice a second while a client waits for its silos. SiloRetryFilter logs it once, with the name of the cluster.
         ("Orleans.Messaging.GatewayManager", LogLevel.Error),

@@ -27,6 +27,7 @@ internal sealed class BacklogEndpoints : IStartupFilter
             "slots" => new Slots(),
             "rate" => new Rate(),
             "hold" => new Hold(),
+            "mail" => new Mail(),
             _ => throw new InvalidOperationException($"Unknown job '{batch.Name}'."),
         };
         var jobs = http.RequestServices.GetRequiredService<ActorsClient>().Jobs;

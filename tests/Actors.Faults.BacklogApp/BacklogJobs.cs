@@ -18,7 +18,12 @@ internal sealed record Hold;
 [Job("probe")]
 internal sealed record Probe;
 
-internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions options) : IJob<Slots>, IJob<Rate>, IJob<Hold>, IJob<Probe>
+/// <summary>Takes two seconds, and ignores its token.</summary>
+[Job("mail")]
+internal sealed record Mail;
+
+internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions options)
+    : IJob<Slots>, IJob<Rate>, IJob<Hold>, IJob<Probe>, IJob<Mail>
 {
     private static readonly TimeSpan Duration = TimeSpan.FromMilliseconds(50);
 
@@ -35,6 +40,13 @@ internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions o
     {
         journal.End(journal.Begin("probe", job.Id, tenant: "none"));
         return Task.CompletedTask;
+    }
+
+    public async Task RunAsync(Mail input, JobContext job, CancellationToken cancellationToken)
+    {
+        var attempt = journal.Begin("mail", job.Id, job.Context["tenant"]);
+        await Task.Delay(BrakedDuration, CancellationToken.None);
+        journal.End(attempt);
     }
 
     private async Task WorkAsync(string name, JobContext job, CancellationToken cancellationToken)

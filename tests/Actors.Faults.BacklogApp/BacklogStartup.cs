@@ -24,7 +24,8 @@ internal sealed class BacklogStartup : IHostingStartup
             .AddJob<BacklogJobs, Slots>(job => job.Retry(1).ConcurrencyMax(options.Slots))
             .AddJob<BacklogJobs, Rate>(job => job.Retry(1).ConcurrencyMax(AmpleSlots).RateLimit("backlog", options.Rate))
             .AddJob<BacklogJobs, Hold>(job => job.Retry(1).ConcurrencyMax(AmpleSlots).Hold(x => x.Context["tenant"], options.Hold))
-            .AddJob<BacklogJobs, Probe>(job => job.Retry(1));
+            .AddJob<BacklogJobs, Probe>(job => job.Retry(1))
+            .AddJob<BacklogJobs, Mail>(job => job.Retry(1));
 
         services.AddSingleton(options).AddSingleton<Journal>().AddHostedService<HeapWatch>();
         services.AddSingleton<IStartupFilter, BacklogEndpoints>();

@@ -5,7 +5,8 @@ using Microsoft.Extensions.Options;
 namespace Actors.Hosting;
 
 /// <summary>Is registered before all other hosted services, so the host starts it first and stops it last.</summary>
-internal sealed class FirstHostedService(OrleansLifetime lifetime, IOptions<HostOptions> host, ILogger<ActorsClient> logger) : LifecycleService
+internal sealed class FirstHostedService(OrleansLifetime lifetime, IOptions<HostOptions> host, ILogger<ActorsClient> logger)
+    : LifecycleService
 {
     private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _stops;

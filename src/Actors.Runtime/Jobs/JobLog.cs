@@ -28,7 +28,14 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
 
     internal void CutOff() => LogCutOff(job, id);
 
+    internal void LostActivation() => LogLostActivation(job, id);
+
     internal void Suspected(int processes) => LogSuspected(job, id, processes);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' is interrupted, because its silo could not store it or no longer owns it. It will run again.")]
+    private partial void LogLostActivation(string job, string jobId);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

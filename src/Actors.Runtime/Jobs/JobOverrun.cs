@@ -5,7 +5,7 @@ using Actors.Sagas;
 namespace Actors.Jobs;
 
 /// <summary>
-/// Waits for the method of a job beyond its timeout, so that the job keeps its slot and its lock. It runs on the scheduler of the job's grain.
+/// Waits for the method of a job beyond its timeout, so that the job keeps its slot and its lock. It runs on the grain's scheduler.
 /// </summary>
 internal sealed class JobOverrun(SagaCommitter committer, SagaLog log, TimeProvider time)
 {
@@ -25,7 +25,7 @@ internal sealed class JobOverrun(SagaCommitter committer, SagaLog log, TimeProvi
         return reply is CommandReply.Done ? throw new ReturnedLateException() : reply;
     }
 
-    /// <summary>Returns when a method whose token is signalled has ended. Meanwhile the job, the log and a metric show that it runs.</summary>
+    /// <summary>Returns when a signalled method has ended. Meanwhile the job, the log and a metric show that it runs.</summary>
     internal async Task WaitAsync(Task method, TimeSpan timeout, CancellationToken stopping)
     {
         if (await EndsAsync(method, Reaction, TimeProvider.System, stopping)) return;

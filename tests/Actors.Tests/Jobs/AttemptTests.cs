@@ -28,7 +28,8 @@ public sealed class AttemptTests : IAsyncDisposable
     [InlineData("hold", 5)]
     public async Task A_job_keeps_its_limit_past_its_timeout_until_its_method_ends_and_no_longer(string limit, int attempts)
     {
-        await StartAsync(job => (limit == "slot" ? job.ConcurrencyMax(1) : job.Hold(x => x.Input.Key)).Retry(attempts, TimeSpan.FromHours(1)));
+        await StartAsync(job => (limit == "slot" ? job.ConcurrencyMax(1) : job.Hold(x => x.Input.Key))
+            .Retry(attempts, TimeSpan.FromHours(1)));
         var job = await EnqueueAsync("slow");
         var slow = await _chores.UntilBegunAsync("slow");
         await EnqueueAsync("next");
@@ -84,6 +85,7 @@ public sealed class AttemptTests : IAsyncDisposable
         await Jobs.UntilCountAsync(JobStatus.Succeeded, 1);
 
         Assert.Equal(["half", "half"], _chores.Begun);
+        await _chores.UntilLoggedAsync("'chore/half' is interrupted");
     }
 
     [Fact]

@@ -39,7 +39,8 @@ internal sealed class Chores
     }
 
     internal Task UntilLoggedAsync(string text)
-        => Eventually.HoldsAsync(() => Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal)), $"'{text}' is logged");
+        => Eventually.HoldsAsync(
+            () => Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal)), $"'{text}' is logged");
 
     internal sealed record Run(string Id, SiloAddress Silo, CancellationToken Token)
     {
@@ -68,7 +69,8 @@ internal sealed class Chores
     {
         public Task RunAsync(Chore input, JobContext job, CancellationToken cancellationToken) => RunAsync(job.Id, cancellationToken);
 
-        public Task HandleAsync(EventContext context, CancellationToken cancellationToken) => RunAsync(context.Event.Key, cancellationToken);
+        public Task HandleAsync(EventContext context, CancellationToken cancellationToken)
+            => RunAsync(context.Event.Key, cancellationToken);
 
         internal Task RunAsync(string id, CancellationToken cancellationToken)
         {
@@ -83,7 +85,9 @@ internal sealed class Chores
     public sealed class Errand : SagaDefinition<ErrandInput>
     {
         protected override void Build(SagaBuilder<ErrandInput> saga) => saga
-            .Pivot("first", step => step.Do<Worker>((worker, x, token) => worker.RunAsync($"{x.Id}.1", token)).Timeout(TimeSpan.FromHours(1)))
+            .Pivot("first", step => step
+                .Do<Worker>((worker, x, token) => worker.RunAsync($"{x.Id}.1", token))
+                .Timeout(TimeSpan.FromHours(1)))
             .Retriable("second", step => step.Do<Worker>((worker, x, token) => worker.RunAsync($"{x.Id}.2", token)));
     }
 

@@ -13,6 +13,9 @@ namespace Actors.Tests.Jobs;
 /// <summary>A single node stops while jobs, steps and subscribers run.</summary>
 public sealed class ShutdownTests : IAsyncDisposable
 {
+    /// <summary>Enough for what must not happen to happen.</summary>
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(300);
+
     private readonly Chores _chores = new();
     private ActorsTestHost _host = null!;
 
@@ -27,9 +30,9 @@ public sealed class ShutdownTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_running_job_finishes_and_the_next_one_waits_for_the_restart(bool servicesStopConcurrently)
+    public async Task A_running_job_finishes_and_the_next_one_waits_for_the_restart(bool concurrently)
     {
-        await StartAsync(WorkTime.Ample, services => services.Configure<HostOptions>(host => host.ServicesStopConcurrently = servicesStopConcurrently));
+        await StartAsync(WorkTime.Ample, services => services.Configure<HostOptions>(host => host.ServicesStopConcurrently = concurrently));
         await EnqueueAsync("first");
         var first = await _chores.UntilBegunAsync("first");
         await EnqueueAsync("second");
@@ -145,25 +148,27 @@ public sealed class ShutdownTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task No_subscriber_begins_an_event_while_a_job_finishes()
+    public async Task No_subscriber_begins_an_event_while_another_one_finishes()
     {
-        await StartAsync(WorkTime.Ample, services => services.AddSubscriber<Worker>("chores", options => options.On("entity/counter")));
-        await EnqueueAsync("job");
-        var job = await _chores.UntilBegunAsync("job");
-        await CountAsync("before");
-        var handler = await _chores.UntilBegunAsync("before");
-        _chores.Hurry("before", "during");
+        await StartAsync(WorkTime.Ample, services => services
+            .AddSubscriber<Worker>("stops-last", options => options.On("entity/counter").KeyPrefix = "new")
+            .AddSubscriber<Worker>("stops-first", options => options.On("entity/counter").KeyPrefix = "old"));
+        _chores.Hurry("new-1", "new-2");
+        await CountAsync("new-1");
+        await CountAsync("old");
+        await _chores.UntilBegunAsync("new-1");
+        var handler = await _chores.UntilBegunAsync("old");
         var entities = Client.Entities;
 
         var restart = await BeginRestartAsync();
-        await entities.Get<Counter>("during").ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel);
+        await entities.Get<Counter>("new-2").ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel);
+        await Task.Delay(Moment, Cancel);
         handler.Return();
-        job.Return();
         await restart;
         await _host.SettleAsync(cancellationToken: Cancel);
 
-        Assert.Equal(["before", "during", "job"], _chores.Begun);
-        Assert.NotEqual(job.Silo, (await _chores.UntilBegunAsync("during")).Silo);
+        Assert.Equal(["new-1", "new-2", "old"], _chores.Begun);
+        Assert.NotEqual(handler.Silo, (await _chores.UntilBegunAsync("new-2")).Silo);
     }
 
     [Fact]
@@ -186,10 +191,11 @@ public sealed class ShutdownTests : IAsyncDisposable
 
     private Task<JobHandle> EnqueueAsync(string id) => Client.Jobs.EnqueueAsync(new Chore(), new JobOptions { Id = id }, Cancel);
 
-    private Task CountAsync(string id) => Client.Entities.Get<Counter>(id).ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel);
+    private Task<CounterValue> CountAsync(string id)
+        => Client.Entities.Get<Counter>(id).ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel);
 
-    private async Task StartAsync(TimeSpan workTime, Action<IServiceCollection>? services = null) => _host = await ActorsTestHost.StartAsync(
-        actors =>
+    private async Task StartAsync(TimeSpan workTime, Action<IServiceCollection>? services = null)
+        => _host = await ActorsTestHost.StartAsync(actors =>
         {
             services?.Invoke(actors.Services);
             _chores.AddTo(actors);
@@ -203,7 +209,7 @@ public sealed class ShutdownTests : IAsyncDisposable
         var stopping = _host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var restart = _host.RestartAsync().WaitAsync(Eventually.DefaultTimeout, Cancel);
         await Eventually.HoldsAsync(() => stopping.IsCancellationRequested);
-        await Task.WhenAny(restart, Task.Delay(TimeSpan.FromMilliseconds(300), Cancel));
+        await Task.WhenAny(restart, Task.Delay(Moment, Cancel));
         return restart;
     }
 }

@@ -9,5 +9,6 @@ internal static class WorkTime
     internal static readonly TimeSpan Ample = TimeSpan.FromMinutes(1);
     internal static readonly TimeSpan Short = TimeSpan.FromMilliseconds(500);
 
-    internal static void Set(IServiceCollection services, TimeSpan time) => services.Configure<ShutdownLimit>(limit => limit.WorkTime = time);
+    internal static void Set(IServiceCollection services, TimeSpan time)
+        => services.Configure<ShutdownLimit>(limit => limit.WorkTime = time);
 }

@@ -57,6 +57,7 @@ public sealed class EnqueueTests(EnqueueTests.Node node) : IClassFixture<Enqueue
         Assert.Contains("tag-14", job.Tags);
 
         await Host.AdvanceAsync(TimeSpan.FromMinutes(61));
+        await Host.SettleAsync(cancellationToken: Cancel);
         Assert.Equal(["acme"], RunsOf("late"));
     }
 

@@ -22,8 +22,7 @@ internal sealed class SagaCommitter(
 
     internal Moment Now => cell.Now;
 
-    /// <summary>Whether the saga may be the cause of crashes.</summary>
-    internal bool IsSuspect => SagaSuspects.IsSuspect(Saga, options);
+    internal SagaOptions Options => options;
 
     /// <summary>Tells each decision which requests have left.</summary>
     internal OpenRound Round { get; } = new(() => cell.Image);

@@ -26,15 +26,15 @@ internal sealed class SagaDriver(
     : IDisposable
 {
     private readonly RoundRunner _rounds = new(key, committer, host, sender, log, legacyReceipts);
+    private readonly HandOvers _handOvers = new(committer, sender.Drain, log);
+    private readonly SuspectTurn _suspect = new(committer, sender.Limits?.Suspects);
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Task _run = Task.CompletedTask;
     private TaskCompletionSource? _budgeted;
     private CancellationTokenSource? _delay;
-    private IDisposable? _suspectSeat;
     private long _reportedVersion;
-    private bool _hasHandedOver;
     private bool _hasChanged;
     private bool _isWaking;
     private bool _isBackground;
@@ -106,14 +106,14 @@ internal sealed class SagaDriver(
                 SagaPhase.Absent or SagaPhase.Stuck => Task.CompletedTask,
                 SagaPhase.Ended => ExpireAsync(saga!),
                 _ when !_run.IsCompleted && !saga!.IsLate(committer.Now) => committer.CommitAsync(SagaMachine.Renew),
-                _ when IsLeftToOthers(saga!) => MoveOnAsync(),
+                _ when _run.IsCompleted && _handOvers.TryLeaveToOthers(saga!) => Task.CompletedTask,
                 _ => TakeOverAsync(saga!),
             });
         }
         finally
         {
             _isWaking = false;
-            if (_run.IsCompleted) LeaveSuspectSeat();
+            if (_run.IsCompleted) _suspect.Leave();
         }
 
         // The sweeper waits with the saga. Otherwise it would load a backlog faster than the budget lets it run.
@@ -137,70 +137,13 @@ internal sealed class SagaDriver(
     {
         await _stopping.CancelAsync();
         await _run;
-        await HandOverOnceAsync(SagaMachine.HandOver);
+        await _handOvers.AtEndAsync();
     }
 
     public void Dispose()
     {
-        LeaveSuspectSeat();
+        _suspect.Dispose();
         _stopping.Dispose();
-    }
-
-    private async Task HandOverOnceAsync(Func<DecisionContext, SagaDecision> decide)
-    {
-        if (_hasHandedOver) return;
-        _hasHandedOver = true;
-        try
-        {
-            await committer.CommitAsync(decide);
-        }
-        catch (RecordFaultException exception)
-        {
-            log.HandOverFailed(exception);
-        }
-    }
-
-    /// <summary>Hands the saga over when the calls that the silo's stop has interrupted have ended, or can be awaited no longer.</summary>
-    private async Task HandOverInterruptedAsync(StepDrain drain)
-    {
-        if (drain.HasInterruptedCalls) log.CutOff(committer.Saga!);
-        var mayStillRun = await drain.WaitForInterruptedAsync();
-        if (mayStillRun > TimeSpan.Zero) await HandOverOnceAsync(context => SagaMachine.HandOverAfter(context, mayStillRun));
-        else await HandOverOnceAsync(SagaMachine.HandOver);
-    }
-
-    /// <summary>Whether a due saga stays due for another silo, because this one stops. A job is taken over, and so put into the queue.</summary>
-    private bool IsLeftToOthers(SagaState saga) => _run.IsCompleted && !saga.Rules.WaitsInQueue && Drain is { HoldsBack: true };
-
-    private Task MoveOnAsync()
-    {
-        Drain!.MoveOn();
-        return Task.CompletedTask;
-    }
-
-    /// <summary>Whether the saga's next round has a method or a request that this silo may no longer begin.</summary>
-    private bool IsHeldBackByStop(SagaState saga, SagaPlan plan)
-    {
-        if (Drain is not { HoldsBack: true }) return false;
-        var steps = SagaRounds.NextAttempts(saga, plan).Select(attempt => plan.Steps[attempt.Step]);
-        return steps.Any(step => StepDrain.Concerns(saga.Direction == SagaDirection.Forward ? step.Do : step.Undo));
-    }
-
-    /// <summary>Returns whether a suspect may get a driver now. It then has the seat until its step or its driver ends.</summary>
-    private async Task<bool> TryTakeSuspectSeatAsync()
-    {
-        if (_suspectSeat is not null || sender.Limits is not { } limits) return true;
-        var before = committer.Saga;
-        _suspectSeat = await limits.Suspects.TryTakeAsync();
-
-        // An operator or a notice can have acted during the wait.
-        return _suspectSeat is not null && ReferenceEquals(before, committer.Saga);
-    }
-
-    private void LeaveSuspectSeat()
-    {
-        _suspectSeat?.Dispose();
-        _suspectSeat = null;
     }
 
     /// <summary>Ends the delay before the next attempt and the waits for slots, so that the driver looks at the saga again.</summary>
@@ -238,14 +181,16 @@ internal sealed class SagaDriver(
         }
 
         var driverEnded = before.Driver is { } driver && host.HasEnded(driver);
+        var isSetAside = !await _suspect.TryEnterAsync(before, driverEnded);
 
-        // The write that counts a crash leaves a suspect without a driver. Only the next take-over can run it.
-        var runsAsSuspect = !driverEnded && committer.IsSuspect && !before.IsLate(committer.Now);
-        if (runsAsSuspect && !await TryTakeSuspectSeatAsync()) return;
+        // An operator or a notice can have acted while a suspect waited. Waiting on needs no write.
+        if (!ReferenceEquals(before, committer.Saga)) return;
+        if (isSetAside && !driverEnded) return;
 
-        var reply = await committer.CommitAsync(context => SagaMachine.TakeOver(context with { KnownPlan = plan }, driverEnded));
+        var reply = await committer.CommitAsync(
+            context => SagaMachine.TakeOver(context with { KnownPlan = plan }, driverEnded, isSetAside));
         if (driverEnded) SagaInstruments.TakenOver(before.Definition);
-        if (runsAsSuspect && reply.Action is SagaAction.Call) log.Suspected(before);
+        if (_suspect.HasSeat && reply.Action is SagaAction.Call) log.Suspected(reply.Image.State!);
 
         var phase = reply.Image.State.Phase();
         _ = duties?.RunAsync();
@@ -297,7 +242,7 @@ internal sealed class SagaDriver(
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
             // The activation or the silo ends. The next activation repeats the call under its request id.
-            if (Drain is { HasInterrupted: true } drain) await HandOverInterruptedAsync(drain);
+            await _handOvers.AfterInterruptionAsync();
         }
         catch (RecordFaultException exception)
         {
@@ -311,7 +256,7 @@ internal sealed class SagaDriver(
         }
         finally
         {
-            LeaveSuspectSeat();
+            _suspect.Leave();
             Drain?.EndRound(duties?.Running);
             _ = committer.Turn?.OnDriverStoppedAsync(duties?.Running ?? Task.CompletedTask, () => committer.Saga);
         }
@@ -334,10 +279,9 @@ internal sealed class SagaDriver(
                 return;
             }
 
-            if (reply.Action is SagaAction.Call && IsHeldBackByStop(saga, blueprint.Plan))
+            if (reply.Action is SagaAction.Call && _handOvers.IsHeldBack(saga, blueprint.Plan))
             {
-                await committer.CommitAsync(SagaMachine.HandOver);
-                Drain!.MoveOn();
+                await _handOvers.BeforeRoundAsync();
                 return;
             }
 
@@ -352,7 +296,7 @@ internal sealed class SagaDriver(
             };
             var discharging = duties?.RunAsync();
             Drain?.EndRound(discharging);
-            if (!committer.IsSuspect) LeaveSuspectSeat();
+            _suspect.LeaveIfCleared();
         }
 
         if (reply.Action is SagaAction.AwaitBuild wait) await LeaveAsync(wait.Why);

@@ -75,6 +75,8 @@ internal sealed class SagaGrain(
 
     private DutyRunner Duties => _duties ?? throw RecordFaults.NoMemory();
 
+    private SagaReplies Replies => field ??= new SagaReplies(Key, Committer, registry, catalog);
+
     private GrainDeadlocks Deadlocks => field ??= new GrainDeadlocks();
 
     private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
@@ -160,7 +162,7 @@ internal sealed class SagaGrain(
         };
     }
 
-    public Task<SagaReply> DescribeAsync(CancellationToken cancellationToken) => DescribeAsync(withCalls: true, cancellationToken);
+    public Task<SagaReply> DescribeAsync(CancellationToken cancellationToken) => Replies.DescribeAsync(withCalls: true, cancellationToken);
 
     public async Task<SagaReply> ActAsync(ActOnSaga request, CancellationToken cancellationToken)
     {
@@ -175,12 +177,12 @@ internal sealed class SagaGrain(
             wrong = children.Refuse(request, context.Saga, context.KnownPlan) ?? methods.Refuse(request, context.Saga) ?? wrong;
             return wrong is null ? SagaOperatorMachine.Act(context, action, by) : SagaDecisions.Refuse(context.Image, wrong);
         });
-        if (reply is null) return await DescribeAsync(withCalls: false, cancellationToken);
+        if (reply is null) return await Replies.DescribeAsync(withCalls: false, cancellationToken);
 
         // Only a write fences the previous driver, so an activation that has not written must not execute the saga.
         if (reply.HasWritten) Driver.Drive();
         else await Committer.ConfirmAsync();
-        return ReplyOf(reply);
+        return Replies.Of(reply);
     }
 
     public Task<SagaReply> SignalAsync(SignalSaga request, CancellationToken cancellationToken) => SignalAsync(request, remark: null);
@@ -197,7 +199,7 @@ internal sealed class SagaGrain(
         }
 
         RetireIfSpent();
-        var reply = await DescribeAsync(withCalls: false, cancellationToken);
+        var reply = await Replies.DescribeAsync(withCalls: false, cancellationToken);
         return reply is SagaReply.Done { Saga.IsFinal: false } done ? done with { Deadlock = waiter?.Report() } : reply;
     }
 
@@ -206,15 +208,16 @@ internal sealed class SagaGrain(
         var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Job?.Revision ?? saga?.Version ?? 0, cancellationToken);
         RetireIfSpent();
         if (change is not { } found) return null;
-        return found.State is { } state ? new SagaReply.Done(Describe(state)) : await RefuseMissingAsync(cancellationToken);
+        if (found.State is not { } state) return await Replies.RefuseMissingAsync(cancellationToken);
+        return new SagaReply.Done(Replies.Describe(state));
     }
 
     public async Task<ImmutableArray<SagaHistoryEntry>?> HistoryAsync(CancellationToken cancellationToken)
-        => (await ReadAsync()).State?.History;
+        => (await Replies.ReadAsync()).State?.History;
 
     public async Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken)
     {
-        var image = await ReadAsync();
+        var image = await Replies.ReadAsync();
         if (image.State is not { } saga || ClearingMachine.IsPurged(saga)) return null;
         return registry.PlanOf(saga) is { } plan ? PlanDescriptions.Of(saga, plan) : null;
     }
@@ -239,11 +242,11 @@ internal sealed class SagaGrain(
 
     public Task AskAgainAsync(CancellationToken cancellationToken) => Driver.NotifyAsync();
 
-    public async Task<SagaWaits?> FindWaitsAsync(CancellationToken cancellationToken) => SagaWaits.Of((await ReadAsync()).State);
+    public async Task<SagaWaits?> FindWaitsAsync(CancellationToken cancellationToken) => SagaWaits.Of((await Replies.ReadAsync()).State);
 
     public async Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken)
     {
-        var image = await ReadAsync();
+        var image = await Replies.ReadAsync();
         if (image.State is not { } saga) return false;
         if (SagaHolds.Live(saga).FirstOrDefault(one => one.Claim.Id == claimId) is not { } hold) return false;
         if (!hold.IsGranted(image.Epoch)) await Driver.NotifyAsync();
@@ -318,7 +321,7 @@ internal sealed class SagaGrain(
 
         // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.
         var isCreator = (saga!.CallerNonce ?? saga.Start) == start.Origin.Nonce;
-        return new SagaReply.Done(Describe(saga), isCreator) { HasOtherContext = reply.HasOtherContext };
+        return new SagaReply.Done(Replies.Describe(saga), isCreator) { HasOtherContext = reply.HasOtherContext };
     }
 
     /// <summary>Returns the blueprint for a job whose class no silo has; null if the job is to be refused.</summary>
@@ -357,20 +360,7 @@ internal sealed class SagaGrain(
         Driver.OnSignal(request.Name);
         if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
         else await Committer.ConfirmAsync();
-        return ReplyOf(reply);
-    }
-
-    private async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)
-    {
-        var image = await ReadAsync();
-        if (image.State is { } saga) return new SagaReply.Done(Describe(saga) with { Calls = withCalls ? CallsOf(saga) : [] });
-        return await RefuseMissingAsync(cancellationToken);
-    }
-
-    private async Task<SagaReply> RefuseMissingAsync(CancellationToken cancellationToken)
-    {
-        var isDefined = await catalog.NewestAsync(Definition, cancellationToken) is not null;
-        return new SagaReply.Refused(isDefined ? SagaDecisions.NotFound() : registry.RefuseUnknown(Definition));
+        return Replies.Of(reply);
     }
 
     /// <summary>
@@ -391,19 +381,4 @@ internal sealed class SagaGrain(
         if (isBusy) RetireIfSpent();
         else RetireNow();
     }
-
-    /// <summary>Reads the saga for a caller. One that has ended never changes, so the store need not confirm its state.</summary>
-    private Task<RecordImage<SagaState>> ReadAsync()
-        => Committer.Saga.Phase() == SagaPhase.Ended ? Committer.ReadDurableAsync() : Committer.ReadAsync();
-
-    private SagaReply ReplyOf(MachineReply reply) => reply.Refusal is { } refusal
-        ? new SagaReply.Refused(refusal)
-        : new SagaReply.Done(Describe(reply.Image.State!), reply.Created);
-
-    private SagaDescription Describe(SagaState saga) => registry.PlanOf(saga) is { } plan
-        ? SagaDescriptions.Of(Key.Key, saga, plan, Committer.Now.Utc) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
-        : SagaDescriptions.WithoutPlan(Key.Key, saga, registry.ExplainMissing(saga));
-
-    private ImmutableArray<SagaCall> CallsOf(SagaState saga)
-        => registry.BlueprintOf(saga) is { } blueprint ? OpenCalls.Describe(Key.Key, saga, blueprint, _options) : [];
 }

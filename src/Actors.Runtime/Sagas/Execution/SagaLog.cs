@@ -78,6 +78,8 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     internal void Overruns(SagaState job) => new JobLog(job.Definition, key.Key, logger).Overruns();
 
+    internal void LostActivation(SagaState job) => new JobLog(job.Definition, key.Key, logger).LostActivation();
+
     internal void CutOff(SagaState saga)
     {
         using var scope = BeginScope(saga, saga.Step ?? "");

@@ -117,7 +117,8 @@ internal static class SagaMachine
     /// </summary>
     /// <param name="context">The context.</param>
     /// <param name="driverEnded">Whether the process that drove the saga has ended without handing it over.</param>
-    public static SagaDecision TakeOver(DecisionContext context, bool driverEnded)
+    /// <param name="isSetAside">Whether it is a suspect that must wait for another. The write then only counts the crash.</param>
+    public static SagaDecision TakeOver(DecisionContext context, bool driverEnded, bool isSetAside = false)
     {
         var phase = context.Saga.Phase();
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
@@ -145,7 +146,7 @@ internal static class SagaMachine
         if (taken.IsLate(now)) return SagaCompensation.MissDeadline(context, taken, context.Lease);
         if (context.FindStuck(taken, new SagaIncident.TakenOver(context.Options.TakeOversMax)) is { } stuck) return stuck;
         if (driverEnded) taken = taken.AddHistory(now, "take-over", "accepted", taken.Step);
-        if (driverEnded && SagaSuspects.IsSuspect(taken, context.Options))
+        if (isSetAside)
         {
             return SagaDecisions.Write(context.Image, SagaSuspects.SetAside(taken), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
         }

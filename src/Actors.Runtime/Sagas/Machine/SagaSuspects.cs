@@ -12,11 +12,10 @@ internal static class SagaSuspects
     /// A step is a suspect only for its last chance, because thousands can be in progress. A job is one sooner, because each crash repeats
     /// its work.
     /// </summary>
-    public static bool IsSuspect(SagaState? saga, SagaOptions options)
+    public static bool IsSuspect(SagaState saga, int takeOvers, SagaOptions options)
     {
-        if (saga is null) return false;
-        if (saga.TakeOvers >= options.TakeOversMax - 1) return true;
-        return saga.Rules.IsSuspectedEarly && saga.TakeOvers >= JobTakeOvers;
+        if (takeOvers >= options.TakeOversMax - 1) return true;
+        return saga.Rules.IsSuspectedEarly && takeOvers >= JobTakeOvers;
     }
 
     /// <summary>Returns the saga without a driver, so that the crashes of others do not count against it while it waits.</summary>

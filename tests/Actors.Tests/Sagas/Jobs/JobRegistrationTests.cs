@@ -13,7 +13,7 @@ public sealed class JobRegistrationTests
     public static TheoryData<Action<JobBuilder<Letter>>, string> BadSettings => new()
     {
         { job => job.Retry(attempts: 0), "It has a retry with 0 attempts." },
-        { job => job.Timeout(TimeSpan.FromHours(2)), "It has a timeout of 02:00:00. Use 10 ms to 1 h." },
+        { job => job.Timeout(TimeSpan.FromDays(8)), "It has a timeout of 8.00:00:00. Use 10 ms to 7 days." },
         { job => job.ConcurrencyMax(0), "It has a ConcurrencyMax of 0." },
         { job => job.Hold(_ => "key", permits: 0), "It has 0 permits." },
         { job => job.Hold(_ => "one").Hold(_ => "two"), "It calls Hold twice." },

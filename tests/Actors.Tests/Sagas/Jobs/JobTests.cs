@@ -164,12 +164,13 @@ public sealed class JobTests(JobHost host)
         var job = await host.EnqueueAsync(new Hasty(), (_, _, _) => finish.Task);
         await Eventually.HoldsAsync(() => host.Script.CallsOf(job.Id).Length == 1);
 
-        var stopping = StopAsync(job);
-        await Eventually.StepAsync(() => stopping.IsCompleted, () => host.Host.AdvanceAsync(TimeSpan.FromMinutes(1)));
-        var failed = await stopping;
+        var overrunning = UntilAsync(job, now => now.Error is not null);
+        await Eventually.StepAsync(() => overrunning.IsCompleted, () => host.Host.AdvanceAsync(TimeSpan.FromMinutes(1)));
+        var shown = await overrunning;
         finish.SetResult();
+        await StopAsync(job);
 
-        Assert.Contains("Pass the cancellation token on", failed.Error!.Detail, StringComparison.Ordinal);
+        Assert.Contains("still runs", shown.Error!.Detail, StringComparison.Ordinal);
         Assert.Single(host.Script.CallsOf(job.Id));
     }
 
@@ -227,7 +228,6 @@ public sealed class JobTests(JobHost host)
 
         Assert.Equal(JobStatus.Succeeded, (await StopAsync(next)).Status);
         Assert.Equal(JobStatus.Succeeded, (await StopAsync(running)).Status);
-        Assert.Single(host.Script.CallsOf(running.Id));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Actors.Sagas;
+namespace Actors.Sagas.Targets;
 
 /// <summary>Lets one <see cref="SagaSuspects">suspect</see> run on this silo at a time.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle to release.")]
