@@ -127,9 +127,7 @@ public static class ActorsApplication
 
         // The settings are validated before the API is mapped, and what is allowed depends on it.
         builder.Services.AddSingleton(new MappedApi { IsMapped = true });
-
-        // 60 s for the longest drain, and 60 s for requests in progress and the handover of the silo.
-        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(120));
+        ShutdownDefault.AddTo(builder);
         builder.WebHost.ConfigureKestrel(Limit);
         builder.Services.Configure<SocketTransportOptions>(sockets => sockets.CreateBoundListenSocket = VanishedCallers.Listen);
         GatedTransport.AddTo(builder.Services);
