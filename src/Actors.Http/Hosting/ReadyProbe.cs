@@ -19,7 +19,7 @@ public static class ReadyProbe
     /// <summary>Returns 0 if the process is ready, else 1 after writing the reason to standard error.</summary>
     public static async Task<int> AskAsync(IConfiguration configuration)
     {
-        var url = (configuration["Actors:Http:Urls"] ?? configuration["urls"] ?? new ActorsHttpOptions().Urls).Split(';')[0];
+        var url = FindAddress(configuration);
         foreach (var host in Everywhere) url = url.Replace($"://{host}", "://127.0.0.1", StringComparison.Ordinal);
         try
         {
@@ -41,4 +41,19 @@ public static class ReadyProbe
 
         return 1;
     }
+
+    /// <summary>Returns the first address of the web server. It takes its settings in this order.</summary>
+    private static string FindAddress(IConfiguration configuration)
+    {
+        var endpoints = configuration.GetSection("Kestrel:Endpoints").GetChildren();
+        if (First(endpoints.FirstOrDefault()?["Url"]) is { } endpoint) return endpoint;
+        if (First(configuration["Actors:Http:Urls"]) is { } ours) return ours;
+        if (First(configuration["urls"]) is { } url) return url;
+        if (First(configuration["http_ports"]) is { } plainPort) return $"http://*:{plainPort}";
+        if (First(configuration["https_ports"]) is { } securePort) return $"https://*:{securePort}";
+        return new ActorsHttpOptions().Urls;
+    }
+
+    private static string? First(string? list)
+        => list?.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).FirstOrDefault();
 }
