@@ -36,7 +36,11 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         var services = builder.Services;
         var asked = new AskedSettings();
         ((IConfigurationBuilder)builder.Configuration).Add(asked);
-        services.AddHostedService(provider => new UnknownSettings(asked, builder.Configuration, provider.GetRequiredService<ILogger<UnknownSettings>>()));
+        services.AddHostedService(provider => new UnknownSettings(
+            asked,
+            builder.Configuration,
+            isSilo: provider.GetService<ILocalSiloDetails>() is not null,
+            provider.GetRequiredService<ILogger<UnknownSettings>>()));
         ActorsDefaults.AddTo(services);
         services.AddActorsOptions<ActorsHttpOptions, ActorsHttpOptionsValidator>("Actors:Http");
         services.AddActorsOptions<SecurityOptions, SecurityOptionsValidator>("Actors:Security").AddSingleton<Callers>().AddSingleton<CallerCertificates>().AddSingleton<CallerRefusals>();

@@ -15,7 +15,7 @@ internal sealed class TestSettings : IAsyncDisposable
     private readonly WebApplication _server;
     private readonly Func<IServiceProvider, object> _createUnknownSettings;
 
-    private TestSettings(string[] settings, string[] arguments)
+    private TestSettings(string[] settings, string[] arguments, bool isFrontEnd = false)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Configuration.AddInMemoryCollection(
@@ -23,7 +23,16 @@ internal sealed class TestSettings : IAsyncDisposable
         builder.Configuration.AddCommandLine(arguments);
         builder.Logging.AddFakeLogging();
         builder.WebHost.UseKestrelCore();
-        builder.AddActorsServer();
+        if (isFrontEnd)
+        {
+            builder.AddActorsClient();
+            builder.AddActorsHttp();
+        }
+        else
+        {
+            builder.AddActorsServer();
+        }
+
         builder.AddActorsTelemetry();
         _server = builder.Build();
 
@@ -35,13 +44,14 @@ internal sealed class TestSettings : IAsyncDisposable
     /// <summary>The lines with which the start is refused.</summary>
     internal List<string> Faults { get; private set; } = [];
 
-    internal List<string> Warnings =>
-    [
-        .. _server.Services.GetFakeLogCollector().GetSnapshot().Where(line => line.Level == LogLevel.Warning).Select(line => line.Message),
-    ];
+    internal List<string> Warnings => LinesOf(LogLevel.Warning);
 
     /// <param name="settings">Each as <c>key=value</c>.</param>
     internal static Task<TestSettings> CheckAsync(params string[] settings) => CheckAsync(new TestSettings(settings, []));
+
+    /// <param name="settings">Each as <c>key=value</c>.</param>
+    internal static Task<TestSettings> CheckFrontEndAsync(params string[] settings)
+        => CheckAsync(new TestSettings(settings, [], isFrontEnd: true));
 
     /// <param name="line">The arguments, separated by spaces.</param>
     internal static Task<TestSettings> CheckArgumentsAsync(string line) => CheckAsync(new TestSettings([], line.Split(' ')));
@@ -61,6 +71,9 @@ internal sealed class TestSettings : IAsyncDisposable
 
         return checks;
     }
+
+    internal List<string> LinesOf(LogLevel level)
+        => [.. _server.Services.GetFakeLogCollector().GetSnapshot().Where(line => line.Level == level).Select(line => line.Message)];
 
     internal TOptions Get<TOptions>()
         where TOptions : class
