@@ -8,4 +8,4 @@ type: Opaque
 # These keys are not variables: pods get them as files.
 stringData:
   ConnectionStrings__actors-redis: redis.example.internal:6379,password=CHANGE-ME,ssl=true
-  ConnectionStrings__actors-postgres: Host=postgres.example.internal;Database=actors;Username=actors;Password=CHANGE-ME;SSL Mode=VerifyFull;Gss Encryption Mode=Disable
+  ConnectionStrings__actors-postgres: Host=postgres.example.internal;Database=actors;Username=actors;Password=CHANGE-ME;SSL Mode=VerifyFull

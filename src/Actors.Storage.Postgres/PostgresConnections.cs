@@ -25,6 +25,11 @@ internal static class PostgresConnections
         // Sessions have settings and locks of their own. Npgsql 11 has no property for this option, and refuses its keyword.
         if (text.ShouldSerialize(Multiplexing)) text.Remove(Multiplexing);
         text.MinPoolSize = 0;
+
+        // Npgsql's default looks for a ticket at each connection, and writes to standard error where the library of Kerberos is missing.
+        var isChosen = text.ShouldSerialize("GSS Encryption Mode") || Environment.GetEnvironmentVariable("PGGSSENCMODE") is not null;
+        if (!isChosen) text.GssEncryptionMode = GssEncryptionMode.Disable;
+
         if (hosts.Any(IsSocket))
         {
             // Npgsql would set these on a Unix socket too, which refuses them.
@@ -44,10 +49,6 @@ internal static class PostgresConnections
         var text = builder.ConnectionStringBuilder;
         Adapt(text, isLongSilent);
         builder.ConfigureTracing(TraceOnlyRequests);
-
-        // Npgsql's default looks for a ticket at each connection, and writes to standard error where the library of Kerberos is missing.
-        var isChosen = text.ShouldSerialize("GSS Encryption Mode") || Environment.GetEnvironmentVariable("PGGSSENCMODE") is not null;
-        if (!isChosen) text.GssEncryptionMode = GssEncryptionMode.Disable;
         return TakePfx(text) is { } identify ? builder.UseSslClientAuthenticationOptionsCallback(identify) : builder;
     }
 
