@@ -86,7 +86,20 @@ internal sealed class Backup(string folder, BackupManifest manifest)
             StoreTaskFault.Failed, $"The backup in '{folder}' is not finished: it still runs, or was killed. Use another.")
         : new StoreTaskException(
             StoreTaskFault.NotFound,
-            $"There is no backup in '{folder}': {BackupManifest.FileName} is missing. Use the folder of 'actors store backup'.");
+            $"There is no backup in '{folder}': {BackupManifest.FileName} is missing. Use the folder of 'actors store backup'."
+                + (NameBackups(folder) ?? NameBackups(Path.GetDirectoryName(folder))));
+
+    /// <summary>Returns a sentence with the backups in a folder, or null if it has none.</summary>
+    private static string? NameBackups(string? folder)
+    {
+        if (!Directory.Exists(folder)) return null;
+        var names = Directory.EnumerateDirectories(folder, "*", new EnumerationOptions { IgnoreInaccessible = true })
+            .Where(path => File.Exists(Path.Combine(path, BackupManifest.FileName)))
+            .Select(Path.GetFileName)
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        return names.Count == 0 ? null : $" '{folder}' has these backups: {string.Join(", ", names)}.";
+    }
 
     private void CheckSchema(int index)
     {

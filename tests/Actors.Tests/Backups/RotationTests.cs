@@ -29,6 +29,21 @@ public sealed class RotationTests(SharedPostgres server) : IAsyncLifetime
         Assert.Empty(_told);
     }
 
+    // Nobody can list the volume of a restore's pod.
+    [Theory]
+    [InlineData("")]
+    [InlineData("latest")]
+    public void Asking_for_no_backup_of_the_folder_lists_those_that_it_has(string name)
+    {
+        foreach (var day in new[] { 2, 1 }) Run(day, keep: 9);
+        Directory.CreateDirectory(PathOf(3));
+        var folder = Path.GetDirectoryName(PathOf(1))!;
+
+        var failure = Assert.Throws<StoreTaskException>(() => Backup.Open(Path.Combine(folder, name)));
+
+        Assert.EndsWith($"'{folder}' has these backups: {Name(1)}, {Name(2)}.", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task What_is_no_earlier_backup_of_this_store_is_neither_counted_nor_removed()
     {
