@@ -10,7 +10,8 @@ builder.AddActorsTelemetry().WithMetrics(metrics => metrics.AddPrometheusExporte
 builder.AddOrleansDashboard();
 return await builder.RunActorsAsync(app =>
 {
-    app.MapGet("/orders/{id}/history", (string id, IGrainFactory grains) => grains.GetGrain<IOrderBoard>(id).ReadAsync());
+    app.MapGet("/orders/{id}/history", (string id, IGrainFactory grains) => grains.GetGrain<IOrderBoard>(id).ReadAsync())
+        .RequireActorsRight("entities:read:order/{id}");
     app.MapPrometheusScrapingEndpoint("/metrics");
     app.MapOrleansDashboard();
 });

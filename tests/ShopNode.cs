@@ -45,7 +45,8 @@ internal sealed class ShopNode : IAsyncDisposable
         {
             _application = app;
             app.Lifetime.ApplicationStarted.Register(_started.SetResult);
-            app.MapGet("/orders/{id}/history", (string id, IGrainFactory grains) => grains.GetGrain<IOrderBoard>(id).ReadAsync());
+            app.MapGet("/orders/{id}/history", (string id, IGrainFactory grains) => grains.GetGrain<IOrderBoard>(id).ReadAsync())
+                .RequireActorsRight("entities:read:order/{id}");
         });
     }
 

@@ -4,7 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Actors.Security;
 
 /// <summary>Refuses callers who do not show who they are, or may not do what they ask for. Nothing was read until then, so they do not learn what exists.</summary>
-internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, CallerReader reader, HostUsers users, TimeProvider time)
+internal sealed class CallerMiddleware(
+    RequestDelegate next, Callers callers, CallerReader reader, HostUsers users, TimeProvider time, RouteRight? required = null)
 {
     public async Task InvokeAsync(HttpContext context)
     {
@@ -34,7 +35,7 @@ internal sealed class CallerMiddleware(RequestDelegate next, Callers callers, Ca
 
         // All callers may ask who they are.
         var operation = OperationName.Of(context);
-        var need = Need.Of(operation, context.Request);
+        var need = required?.NeedOf(context.Request) ?? Need.Of(operation, context.Request);
         caller.Enter(context, need);
         var isForAll = operation is CallerEndpoints.Describe or CallerEndpoints.SignIn or CallerEndpoints.SignOut;
         if (!isForAll && (need is null || !caller.Can(need)))
