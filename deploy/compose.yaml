@@ -18,7 +18,9 @@ x-node: &node
   user: "1654:1654"
   volumes: ["./tls:/tls:ro"]
   tmpfs: ["/tmp:size=16m,mode=1777"]
-  # A process needs at most two minutes to drain, finish its requests and hand over.
+  # On Arm, process 1 cannot abort itself, as a silo that was declared dead must.
+  init: true
+  # The program's 120 s to stop, and a margin. For longer jobs, raise it with DOTNET_SHUTDOWNTIMEOUTSECONDS.
   stop_grace_period: 150s
   depends_on:
     redis: {condition: service_healthy}
@@ -89,14 +91,15 @@ services:
   # Silos connect to each other by IP address, so each one has a fixed address.
   silo-1:
     <<: *silo
-    build: {context: .., dockerfile: deploy/images/silo.Dockerfile}
+    # Both images are built at once, and would need 7 GB of memory to be compiled ahead of time.
+    build: {context: .., dockerfile: deploy/images/silo.Dockerfile, args: {AHEAD_OF_TIME: "false"}}
     pull_policy: build
     environment: &silo-1
       <<: *member
       Actors__Silo__Address: 172.28.74.11
       Actors__Security__Tls__CertificateFile: /tls/silo.crt
       Actors__Security__Tls__KeyFile: /tls/silo.key
-      ConnectionStrings__actors_postgres: Host=postgres;Database=actors;Username=actors;Password=${ACTORS_POSTGRES_PASSWORD};Gss Encryption Mode=Disable
+      ConnectionStrings__actors_postgres: Host=postgres;Database=actors;Username=actors;Password=${ACTORS_POSTGRES_PASSWORD}
     networks: {inside: {ipv4_address: 172.28.74.11}}
   silo-2:
     <<: *silo
@@ -109,7 +112,7 @@ services:
 
   front-1:
     <<: *front
-    build: {context: .., dockerfile: deploy/images/client.Dockerfile}
+    build: {context: .., dockerfile: deploy/images/client.Dockerfile, args: {AHEAD_OF_TIME: "false"}}
     pull_policy: build
     networks: {inside: {ipv4_address: 172.28.74.21}}
   front-2:

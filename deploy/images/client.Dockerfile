@@ -7,8 +7,10 @@ WORKDIR /home/app
 ENV DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 COPY --chown=app:app . source/
 # Compiled ahead of time together with .NET. Otherwise every start compiles the generic code that spans both.
+# That needs 3 GB of memory, and prints nothing for minutes. To do without it, add --build-arg AHEAD_OF_TIME=false.
+ARG AHEAD_OF_TIME=true
 RUN dotnet publish source/client/Actors.Web.csproj -c Release -o publish -nologo -a $TARGETARCH \
-    --self-contained -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=true
+    --self-contained -p:PublishReadyToRun=$AHEAD_OF_TIME -p:PublishReadyToRunComposite=$AHEAD_OF_TIME
 
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 WORKDIR /app

@@ -7,16 +7,18 @@ WORKDIR /home/app
 ENV DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 COPY --chown=app:app . source/
 # Compiled ahead of time together with .NET. Otherwise every start compiles the generic code that spans both.
+# That needs 4 GB of memory, and prints nothing for minutes. To do without it, add --build-arg AHEAD_OF_TIME=false.
+ARG AHEAD_OF_TIME=true
 RUN dotnet publish source/silo/Actors.Silo.csproj -c Release -o publish -nologo -a $TARGETARCH \
-    --self-contained -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=true && mkdir data
+    --self-contained -p:PublishReadyToRun=$AHEAD_OF_TIME -p:PublishReadyToRunComposite=$AHEAD_OF_TIME && mkdir data
 
 # "extra" has the time zones that schedules need.
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled-extra
 WORKDIR /app
 COPY --from=build /home/app/publish .
 # The only folder that is written to, and only by an embedded node. The silos of a cluster keep their state in PostgreSQL.
+# Mount a named volume here. The image declares none, because each new container would get an empty one without a warning.
 COPY --from=build --chown=1654:1654 /home/app/data /data
-VOLUME /data
 USER 1654
 # Clears the port of the base image, which would only cause a warning. Actors__Http__Urls sets the address of the API.
 ENV ASPNETCORE_HTTP_PORTS= \

@@ -22,6 +22,7 @@ spec:
       serviceAccountName: actors-client
       automountServiceAccountToken: false
       enableServiceLinks: false
+      shareProcessNamespace: true
       terminationGracePeriodSeconds: 150
       topologySpreadConstraints:
         - maxSkew: 1

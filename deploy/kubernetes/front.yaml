@@ -66,6 +66,7 @@ spec:
       serviceAccountName: actors-client
       automountServiceAccountToken: false
       enableServiceLinks: false
+      shareProcessNamespace: true
       terminationGracePeriodSeconds: 150
       topologySpreadConstraints:
         - maxSkew: 1

@@ -50,7 +50,9 @@ spec:
       serviceAccountName: actors-silo
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # 5 s for preStop, at most two minutes to drain and hand over, and a margin.
+      # On Arm, process 1 cannot abort itself, as a silo that was declared dead must.
+      shareProcessNamespace: true
+      # 5 s for preStop, the program's 120 s to stop, and a margin. For longer jobs, raise it with DOTNET_SHUTDOWNTIMEOUTSECONDS.
       terminationGracePeriodSeconds: 150
       # Counts only the silos of one version, and only the nodes that can take them.
       topologySpreadConstraints:

@@ -19,6 +19,11 @@ public sealed partial class DeployTests
     private static string Sources { get; } = string.Join('\n', Repository.Files("*.cs")
         .Where(path => Repository.Under(path, "src") || Repository.Under(path, "silo") || Repository.Under(path, "client")).Select(File.ReadAllText));
 
+    private static int ShutdownSeconds => int.Parse(Shutdown().Match(Sources).Groups["seconds"].Value, CultureInfo.InvariantCulture);
+
+    private static IEnumerable<string> Dockerfiles => Directory.GetFiles(Path.Combine(Yaml.Folder, "images"))
+        .Append(Path.Combine(Repository.Root, "src", "Actors.Templates", "actors-app", "Dockerfile"));
+
     [Fact]
     public void Every_setting_that_is_named_is_one()
     {
@@ -38,7 +43,7 @@ public sealed partial class DeployTests
     {
         var images = Compose["services"].Values.Select(service => service["image"].Text)
             .Concat(Containers.Select(container => container["image"].Text))
-            .Concat(Directory.GetFiles(Path.Combine(Yaml.Folder, "images")).SelectMany(File.ReadAllLines)
+            .Concat(Dockerfiles.SelectMany(File.ReadAllLines)
                 .Where(line => line.StartsWith("FROM ", StringComparison.Ordinal))
                 .Select(line => line.Split(' ').Skip(1).First(word => !word.StartsWith("--", StringComparison.Ordinal))))
             .ToList();
@@ -63,13 +68,13 @@ public sealed partial class DeployTests
             Assert.Equal(("true", "false"), (security["readOnlyRootFilesystem"].Text, security["allowPrivilegeEscalation"].Text));
             Assert.Equal("ALL", security["capabilities"]["drop"].Items.Single().Text);
         });
-        Assert.All(Directory.GetFiles(Path.Combine(Yaml.Folder, "images")), file => Assert.Contains("\nUSER 1654\n", File.ReadAllText(file), StringComparison.Ordinal));
+        Assert.All(Dockerfiles, file => Assert.Contains("\nUSER 1654\n", File.ReadAllText(file), StringComparison.Ordinal));
     }
 
     [Fact]
     public void A_stop_is_given_as_long_as_the_programs_take()
     {
-        var shutdown = int.Parse(Shutdown().Match(Sources).Groups["seconds"].Value, CultureInfo.InvariantCulture);
+        var shutdown = ShutdownSeconds;
         Assert.All(Deployments, one =>
         {
             var pod = one["spec"]["template"]["spec"];
@@ -79,6 +84,53 @@ public sealed partial class DeployTests
         var nodes = Compose["services"].Values.Where(service => service["image"].Text.StartsWith("actors-", StringComparison.Ordinal)).ToList();
         Assert.Equal(5, nodes.Count);
         Assert.All(nodes, node => Assert.True(int.Parse(node["stop_grace_period"].Text.TrimEnd('s'), CultureInfo.InvariantCulture) > shutdown));
+    }
+
+    // On Arm, the kernel ignores the signal with which .NET aborts process 1.
+    [Fact]
+    public void No_program_is_process_1()
+    {
+        Assert.All(Deployments, one => Assert.Equal("true", one["spec"]["template"]["spec"]["shareProcessNamespace"].Text));
+        var nodes = Compose["services"].Values.Where(service => service["image"].Text.StartsWith("actors-", StringComparison.Ordinal));
+        Assert.All(nodes, node => Assert.Equal("true", node["init"].Text));
+    }
+
+    [Fact]
+    public void Each_docker_run_has_an_init_process_and_time_to_stop()
+    {
+        var commands = MarkdownPage.All.SelectMany(page => page.Blocks).Select(block => block.Code)
+            .Concat(Dockerfiles.Select(File.ReadAllText))
+            .SelectMany(text => text.Replace("\\\n", " ", StringComparison.Ordinal).Split('\n'))
+            .Where(line => line.Contains("docker run", StringComparison.Ordinal))
+            .ToList();
+
+        Assert.NotEmpty(commands);
+        Assert.All(commands, command =>
+        {
+            Assert.Contains(" --init ", command, StringComparison.Ordinal);
+            var seconds = int.Parse(StopTimeout().Match(command).Groups["seconds"].Value, CultureInfo.InvariantCulture);
+            Assert.True(seconds > ShutdownSeconds, command);
+        });
+    }
+
+    // A volume without a name would look like one that lasts, and a new container would get an empty one.
+    [Fact]
+    public void No_image_declares_a_volume()
+        => Assert.All(Dockerfiles, file => Assert.DoesNotContain("\nVOLUME", File.ReadAllText(file), StringComparison.Ordinal));
+
+    // Each compiler needs gigabytes, and Compose runs both builds at once.
+    [Fact]
+    public void Compose_compiles_nothing_ahead_of_time()
+    {
+        var builds = Compose["services"].Values.Select(service => service["build"]).Where(build => build.Exists).ToList();
+
+        Assert.NotEmpty(builds);
+        Assert.All(builds, build =>
+        {
+            Assert.Equal("false", build["args"]["AHEAD_OF_TIME"].Text);
+            var dockerfile = File.ReadAllText(Path.Combine(Repository.Root, build["dockerfile"].Text));
+            Assert.Contains("-p:PublishReadyToRun=$AHEAD_OF_TIME", dockerfile, StringComparison.Ordinal);
+        });
     }
 
     [Fact]
@@ -180,6 +232,9 @@ public sealed partial class DeployTests
 
     [GeneratedRegex(@"ShutdownTimeout = TimeSpan\.FromSeconds\((?<seconds>\d+)\)")]
     private static partial Regex Shutdown();
+
+    [GeneratedRegex(@" --stop-timeout (?<seconds>\d+) ")]
+    private static partial Regex StopTimeout();
 
     [GeneratedRegex(@"^\s*server (?<server>[\d.]+:\d+) ", RegexOptions.Multiline)]
     private static partial Regex Upstream();
