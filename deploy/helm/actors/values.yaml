@@ -18,6 +18,7 @@ clustering: Postgres
 clusterId: actors
 
 # Environment variables of all pods. Quote each value. Secrets belong in silo.secretSettings.
+# DOTNET_SHUTDOWNTIMEOUTSECONDS is how long a process may take to stop, by default "120". The pods' grace period follows it.
 settings: {}
 
 silo:
@@ -29,15 +30,23 @@ silo:
     limits: {memory: 2Gi}
   # Settings that are read from the Secret, as "setting: key".
   secretSettings: {}
+  # The program's arguments, and more volumes with their mounts, as in a pod's specification.
+  args: []
+  volumes: []
+  volumeMounts: []
 
 front:
   # The image of deploy/images/client.Dockerfile or your own front end. Without one, the silos serve the API.
+  # With one, the Service no longer leads to the endpoints of your own host.
   image: ""
   # Set it to null if an autoscaler decides.
   replicas: 2
   resources:
     requests: {cpu: 500m, memory: 256Mi}
     limits: {memory: 512Mi}
+  args: []
+  volumes: []
+  volumeMounts: []
 
 backup:
   # The image of deploy/images/cli.Dockerfile, and your PersistentVolumeClaim. Set both to turn backups on.
@@ -51,6 +60,15 @@ backup:
   resources:
     requests: {cpu: 250m, memory: 256Mi}
     limits: {memory: 1Gi}
+  volumes: []
+  volumeMounts: []
+
+# The Job that restores a backup. Its pod is like that of the backups.
+restore:
+  # The backup's name, such as 2026-03-01T030000Z. Pass it with --set, because no silo, front end or backup runs while it is set.
+  from: ""
+  # More options of 'actors store restore', such as [--hold, 10m]. It always has --paused.
+  args: []
 
 tls:
   # Set it to false only if a service mesh encrypts calls of the API. Callers still need tokens, and silos still use TLS.
@@ -72,4 +90,8 @@ automountServiceAccountToken: false
 imagePullSecrets: []
 nodeSelector: {}
 tolerations: []
+podLabels: {}
 podAnnotations: {}
+
+# For the service accounts of silos and front ends, such as the role of a workload identity.
+serviceAccountAnnotations: {}

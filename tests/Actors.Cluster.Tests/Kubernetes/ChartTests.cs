@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Actors.Tests.Support;
@@ -175,6 +176,112 @@ public sealed class ChartTests
     }
 
     [Fact]
+    public async Task Pods_get_your_labels_annotations_volumes_and_arguments()
+    {
+        var release = new Release(_cluster, "extended");
+        await using var kubelet = new Kubelet(_cluster, "extended");
+        await release.PrepareAsync();
+
+        await release.InstallAsync("--set", Release.FrontImage, "--set", Release.Backups, "-f", _cluster.Tools.Write("extended.yaml", """
+            podLabels: {azure.workload.identity/use: "true"}
+            podAnnotations: {team: bank}
+            serviceAccountAnnotations: {role: "007"}
+            silo:
+              args: [--Actors:Locks:WaitersMax=50, "007"]
+              volumes: &volumes [{name: rates, configMap: {name: rates}}]
+              volumeMounts: &mounts [{name: rates, mountPath: /rates}]
+            backup: {volumes: *volumes, volumeMounts: *mounts}
+            """));
+
+        var silo = (await kubelet.RollOutAsync("actors-silo", "silo"))[0];
+        var front = (await kubelet.RollOutAsync("actors-client", "client"))[0];
+        JsonNode[] pods = [silo, front, await release.StartBackupAsync()];
+        Assert.All(pods, pod => Assert.Equal("true", (string?)pod.At("metadata/labels")!["azure.workload.identity/use"]));
+        Assert.All(pods, pod => Assert.Equal("bank", pod.Text("metadata/annotations/team")));
+        Assert.Equal([true, false, true], pods.Select(MountsRates));
+        Assert.Equal(["--Actors:Locks:WaitersMax=50", "007"], ContainerOf(silo).Items("args").Select(word => (string?)word));
+        Assert.Empty(ContainerOf(front).Items("args"));
+        var account = await _cluster.Api.GetAsync($"/api/v1/namespaces/extended/serviceaccounts/{silo.Text("spec/serviceAccountName")}");
+        Assert.Equal("007", account.Text("metadata/annotations/role"));
+
+        static bool MountsRates(JsonNode pod) => ContainerOf(pod).Items("volumeMounts").Any(mount => mount.Text("mountPath") == "/rates");
+    }
+
+    [Theory]
+    [InlineData("usual", "Other=1", 120)]
+    [InlineData("longer", "DOTNET_SHUTDOWNTIMEOUTSECONDS=3600", 3600)]
+    [InlineData("spelt", "shutdownTimeoutSeconds=0600", 600)]
+    public async Task A_program_is_not_process_1_and_has_its_time_to_stop(string space, string setting, int seconds)
+    {
+        var release = new Release(_cluster, space);
+        await release.PrepareAsync();
+
+        await release.InstallAsync("--set", Release.FrontImage, "--set-string", $"settings.{setting}");
+
+        var settings = (await _cluster.Api.GetAsync($"/api/v1/namespaces/{space}/configmaps/actors-settings"))["data"]!.AsObject();
+        var timeout = Assert.Single(settings, entry => entry.Key.EndsWith("shutdownTimeoutSeconds", StringComparison.OrdinalIgnoreCase));
+        Assert.Equal(seconds, int.Parse((string)timeout.Value!, CultureInfo.InvariantCulture));
+        var deployments = await _cluster.Api.ListAsync($"/apis/apps/v1/namespaces/{space}/deployments");
+        Assert.Equal(2, deployments.Count);
+        Assert.All(deployments.Select(deployment => deployment.At("spec/template")!), pod =>
+        {
+            var preStop = (int)ContainerOf(pod).At("lifecycle/preStop/sleep/seconds")!;
+            Assert.True((int)pod.At("spec/terminationGracePeriodSeconds")! > seconds + preStop);
+            Assert.Equal("true", pod.Text("spec/shareProcessNamespace"));
+        });
+    }
+
+    [Fact]
+    public async Task The_manuals_upgrade_waits_as_long_as_a_silo_may_start()
+    {
+        var release = new Release(_cluster, "patient");
+        await release.PrepareAsync();
+        await release.InstallAsync();
+        var silos = await _cluster.Api.GetAsync("/apis/apps/v1/namespaces/patient/deployments/actors-silo");
+        var probe = ContainerOf(silos.At("spec/template")!)["startupProbe"]!;
+        var startSeconds = (int)probe["periodSeconds"]! * (int)probe["failureThreshold"]!;
+
+        var upgrades = ManualCommands.All.Where(command => command.Contains("--rollback-on-failure")).ToList();
+
+        Assert.True((int)silos.At("spec/progressDeadlineSeconds")! > startSeconds);
+        Assert.NotEmpty(upgrades);
+        Assert.All(upgrades, command =>
+        {
+            var timeout = command.SkipWhile(word => word != "--timeout").ElementAt(1);
+            Assert.True(int.Parse(timeout.TrimEnd('m'), CultureInfo.InvariantCulture) * 60 > startSeconds);
+        });
+    }
+
+    // The manual upgrades the silos first.
+    [Fact]
+    public async Task A_new_image_of_the_silos_replaces_no_front_end()
+    {
+        var release = new Release(_cluster, "ordered");
+        await release.PrepareAsync();
+        await release.InstallAsync("--set", Release.FrontImage);
+
+        await release.InstallAsync("--set", Release.FrontImage, "--set", "silo.image=silo:2");
+
+        var deployments = await _cluster.Api.ListAsync("/apis/apps/v1/namespaces/ordered/deployments");
+        var generations = deployments.Select(deployment => (NameOf(deployment), deployment.Text("metadata/generation")));
+        Assert.Equal([("actors-client", "1"), ("actors-silo", "2")], generations);
+    }
+
+    [Fact]
+    public async Task With_the_templates_values_the_Service_leads_to_the_application()
+    {
+        var values = Path.Combine(Repository.Root, "src", "Actors.Templates", "actors-app", "deploy", "values.yaml");
+        await new Release(_cluster, "template").PrepareAsync();
+
+        await _cluster.Tools.RunAsync("helm", "install", "actors", Tools.Chart, "-n", "template", "-f", values);
+
+        var selector = (await _cluster.Api.GetAsync("/api/v1/namespaces/template/services/actors")).At("spec/selector");
+        var silos = Assert.Single(await _cluster.Api.ListAsync("/apis/apps/v1/namespaces/template/deployments"));
+        Assert.True(JsonNode.DeepEquals(selector, silos.At("spec/template/metadata/labels")));
+        Assert.Equal("registry.example.com/app:1", ContainerOf(silos.At("spec/template")!).Text("image"));
+    }
+
+    [Fact]
     public async Task Network_policies_allow_webhooks_and_clients_but_keep_callers_from_silos()
     {
         var release = new Release(_cluster, "network");
@@ -196,6 +303,8 @@ public sealed class ChartTests
         static IEnumerable<string> PortsOf(IEnumerable<JsonNode> rules)
             => rules.SelectMany(rule => rule.Items("ports")).Select(port => port.Text("port"));
     }
+
+    private static JsonNode ContainerOf(JsonNode pod) => pod.Items("spec/containers").Single();
 
     private static string NameOf(JsonNode item) => item.Text("metadata/name");
 }

@@ -38,6 +38,16 @@ public sealed class ChartValueTests
     [InlineData("settings: {Actors__Sagas__KeySecret: abc}", "is a secret")]
     [InlineData("settings: {Actors__Defaults: '0.6', Actors__Sagas__Secrets__stripe: abc}", "is a secret")]
     [InlineData("silo: {secretSettings: {Actors__Storage__SecretKeys__0_FILE: key}}", "ends in _FILE")]
+    [InlineData("silo: {args: ['--Actors:Http:AllowUnauthenticated=true']}", "callers always need a token")]
+    [InlineData("front: {args: ['/Actors:ClusterId', other]}", "is set by the chart")]
+    [InlineData("silo: {args: ['Actors:Storage:SecretKeys:0=abc']}", "is a secret")]
+    [InlineData("silo: {args: ['--shutdownTimeoutSeconds=600']}", "Set settings.DOTNET_SHUTDOWNTIMEOUTSECONDS")]
+    [InlineData("settings: {DOTNET_SHUTDOWNTIMEOUTSECONDS: 10m}", "Use a whole number of seconds")]
+    [InlineData("podLabels: {app.kubernetes.io/name: mine}", "podLabels.app.kubernetes.io/name is set by the chart")]
+    [InlineData("silo: {volumes: [{name: tls, emptyDir: {}}]}", "silo.volumes has the name 'tls'")]
+    [InlineData("backup: {volumeMounts: [{name: ca, mountPath: /ca}]}", "backup.volumes has no volume 'ca'")]
+    [InlineData("restore: {from: 2026-03-01T030000Z}", "restore.from needs backup.image and backup.claim")]
+    [InlineData("restore: {from: /backups/actors/monday}", "/restore/from")]
     public async Task A_mistake_is_named(string values, string message)
     {
         Requires.Posix("helm");

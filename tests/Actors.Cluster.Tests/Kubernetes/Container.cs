@@ -1,4 +1,6 @@
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
+using Actors.Tests.Support;
 
 namespace Actors.Cluster.Tests.Kubernetes;
 
@@ -20,6 +22,20 @@ internal sealed class Container(JsonNode spec)
         var output = new DirectoryInfo(AppContext.BaseDirectory);
         return Path.Combine(output.Parent!.Parent!.FullName, project, output.Name);
     }
+
+    /// <summary>The variables that put <c>actors</c> and <c>pg_dump</c> into PATH, as in the image of the command.</summary>
+    public static Dictionary<string, string> WithCommand(IDictionary<string, string> variables)
+    {
+        string?[] path = [Built("Actors.Cli"), ServerBinaries.FindPostgres(), Environment.GetEnvironmentVariable("PATH")];
+        return new Dictionary<string, string>(variables)
+        {
+            ["PATH"] = string.Join(Path.PathSeparator, path),
+            ["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..")),
+        };
+    }
+
+    /// <summary>Runs the command of a job.</summary>
+    public Task<(int Code, string Output)> RunAsync(Tools tools) => tools.TryAsync(["env", .. Command], WithCommand(Variables));
 
     public void Set(string name, string value) => Variables[name] = Localize(value);
 

@@ -86,7 +86,7 @@ public sealed class ControlPlane : ICollectionFixture<ControlPlane>, IAsyncLifet
     private string WriteKubeconfig() => Tools.Write(Path.GetFileName(Tools.Kubeconfig), $$$"""
         apiVersion: v1
         kind: Config
-        clusters: [{name: test, cluster: {server: "{{{Url}}}", certificate-authority: "{{{Tools.Write("ca.crt", Authority.Pem)}}}"}}]
+        clusters: [{name: test, cluster: {server: "{{{Url}}}", certificate-authority: "{{{Tools.Write("api.pem", Authority.Pem)}}}"}}]
         users: [{name: test, user: {token: "{{{_token}}}"}}]
         contexts: [{name: test, context: {cluster: test, user: test}}]
         current-context: test

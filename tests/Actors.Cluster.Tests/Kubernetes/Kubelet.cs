@@ -44,6 +44,25 @@ internal sealed class Kubelet(ControlPlane cluster, string space) : IAsyncDispos
         }
     }
 
+    /// <summary>Removes the pods that are being deleted, until a command has ended.</summary>
+    public async Task<string> StopPodsDuringAsync(Task<string> command)
+    {
+        await Eventually.HoldsAsync(StepAsync, "the command has ended");
+        return await command;
+
+        async Task<bool> StepAsync()
+        {
+            var stopping = (await Api.ListAsync($"{Objects}/pods")).Where(pod => pod.At("metadata/deletionTimestamp") is not null);
+            foreach (var pod in stopping) await Api.DeleteAsync($"{Objects}/pods/{pod.Text("metadata/name")}?gracePeriodSeconds=0");
+            return command.IsCompleted;
+        }
+    }
+
+    /// <summary>Reports that the program of a job's pod has ended.</summary>
+    public Task EndAsync(JsonNode pod, int code) => Api.PatchAsync(
+        $"{Objects}/pods/{pod.Text("metadata/name")}/status",
+        new JsonObject { ["status"] = new JsonObject { ["phase"] = code == 0 ? "Succeeded" : "Failed" } });
+
     /// <summary>Starts the pods' programs, and waits until their readiness probes succeed.</summary>
     public async Task<List<PodProcess>> StartAsync(IEnumerable<JsonNode> pods)
     {

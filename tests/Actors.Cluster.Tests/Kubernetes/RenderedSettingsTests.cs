@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Actors.Tests.Support;
@@ -53,7 +52,7 @@ public sealed class RenderedSettingsTests
         var job = await kubelet.PrepareAsync(await release.StartBackupAsync());
         var folder = Path.Combine(job.Mounts["/backups"], "actors");
         Directory.CreateDirectory(Path.Combine(folder, "by-hand"));
-        var (code, output) = await RunBackupAsync(job);
+        var (code, output) = await job.RunAsync(_cluster.Tools);
         Assert.True(code == 0, output);
         var first = Path.Combine(folder, Names(folder)[1]);
         foreach (var name in new[] { "2020-01-01T030000Z", "2020-01-02T030000Z" })
@@ -64,14 +63,14 @@ public sealed class RenderedSettingsTests
 
         Directory.Delete(first, recursive: true);
 
-        (code, output) = await RunBackupAsync(job);
+        (code, output) = await job.RunAsync(_cluster.Tools);
         Assert.True(code == 0, output);
         var kept = Names(folder);
         Assert.Equal([".lock", "2020-01-02T030000Z", kept[2], "by-hand"], kept);
         Assert.True(File.Exists(Path.Combine(folder, kept[2], "manifest.json")));
 
         postgres.Kill();
-        Assert.Equal(6, (await RunBackupAsync(job)).Code);
+        Assert.Equal(6, (await job.RunAsync(_cluster.Tools)).Code);
         Assert.Equal(kept, Names(folder));
     }
 
@@ -103,12 +102,13 @@ public sealed class RenderedSettingsTests
         var silo = (await kubelet.StartAsync([await FindServingPodAsync("host", "silo")])).Single();
 
         await AssertRefusesAsync(silo);
+        await AssertRefusesAsync(silo, "/orders/o-1/history");
         using var owner = KubernetesApi.CreateClient(silo.Url, _cluster.Authority.Pem, release.OwnerToken);
         await RestockAsync(owner, "once");
 
         // Only the database 'other' has a store.
         var job = await kubelet.PrepareAsync(await release.StartBackupAsync());
-        var (code, output) = await RunBackupAsync(job);
+        var (code, output) = await job.RunAsync(_cluster.Tools);
         Assert.True(code == 0, output);
         Assert.Equal(["other", "postgres"], Names(job.Mounts["/run/secrets/actors"]));
     }
@@ -162,9 +162,9 @@ public sealed class RenderedSettingsTests
     private static List<string> Names(string folder)
         => [.. new DirectoryInfo(folder).GetFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal)];
 
-    private static async Task AssertRefusesAsync(PodProcess process)
+    private static async Task AssertRefusesAsync(PodProcess process, string path = Stock)
     {
-        using var response = await process.Http.GetAsync(Stock, Cancel);
+        using var response = await process.Http.GetAsync(path, Cancel);
         Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
     }
 
@@ -189,16 +189,5 @@ public sealed class RenderedSettingsTests
         var selector = service.At("spec/selector")!.AsObject();
         var pods = await _cluster.Api.PodsAsync(space, role);
         return pods.First(pod => selector.All(label => JsonNode.DeepEquals(label.Value, pod.At("metadata/labels")![label.Key])));
-    }
-
-    /// <summary>Runs the job's command with <c>actors</c> in PATH, as in its image.</summary>
-    private Task<(int Code, string Output)> RunBackupAsync(Container job)
-    {
-        string?[] path = [Container.Built("Actors.Cli"), ServerBinaries.FindPostgres(), Environment.GetEnvironmentVariable("PATH")];
-        return _cluster.Tools.TryAsync(["env", .. job.Command], new Dictionary<string, string>(job.Variables)
-        {
-            ["PATH"] = string.Join(Path.PathSeparator, path),
-            ["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..")),
-        });
     }
 }

@@ -1,4 +1,4 @@
-{{/* Templates with a role take (dict "root" $ "role" ROLE). The roles are silo, client (a front end) and backup. */}}
+{{/* Templates with a role take (dict "root" $ "role" ROLE). The roles are silo, client (a front end), backup and restore. */}}
 
 {{/* The name of the Service, and the start of all other names. A dependency leaves the name of the release to its parent. */}}
 {{- define "actors.fullname" -}}
@@ -38,6 +38,31 @@
 {app.kubernetes.io/name: actors-{{ .role }}, app.kubernetes.io/instance: {{ include "actors.fullname" .root | quote }}}
 {{- end }}
 
+{{- define "actors.podLabels" -}}
+{{ merge (include "actors.selector" . | fromYaml) (.root.Values.podLabels | default dict) | toJson }}
+{{- end }}
+
+{{/* The name of the backup to restore, or nothing. An upgrade with --reuse-values lacks the values that are new. */}}
+{{- define "actors.restoring" -}}
+{{ get (.Values.restore | default dict) "from" }}
+{{- end }}
+
+{{/* Matches the names under which .NET reads the time that a host may take to stop. */}}
+{{- define "actors.shutdownSetting" -}}
+(?i)^(dotnet_|aspnetcore_)?shutdowntimeoutseconds$
+{{- end }}
+
+{{/* The longest such time in the settings, in seconds, or nothing. */}}
+{{- define "actors.chosenShutdown" -}}
+{{- $seconds := "" }}
+{{- range $name, $value := .Values.settings }}
+  {{- if regexMatch (include "actors.shutdownSetting" $) $name }}
+    {{- $seconds = max $seconds (atoi $value) }}
+  {{- end }}
+{{- end }}
+{{- $seconds }}
+{{- end }}
+
 {{- define "actors.roles" -}}
 silo{{ if .Values.front.image }} client{{ end }}
 {{- end }}
@@ -58,16 +83,17 @@ silo{{ if .Values.front.image }} client{{ end }}
 {{/* The settings that a role reads from the Secret, as JSON of setting and key. A role gets no secret that it does not need. */}}
 {{- define "actors.secretSettings" -}}
 {{- $values := .root.Values }}
+{{- $isJob := has .role (list "backup" "restore") }}
 {{- $settings := dict }}
 {{- if or (ne .role "client") (eq $values.clustering "Postgres") }}
   {{- $_ := set $settings "ConnectionStrings__actors_postgres" "postgres" }}
 {{- end }}
-{{- if and (ne .role "backup") (eq $values.clustering "Redis") }}
+{{- if and (not $isJob) (eq $values.clustering "Redis") }}
   {{- $_ := set $settings "ConnectionStrings__actors_redis" "redis" }}
 {{- end }}
 {{- range $name, $key := $values.silo.secretSettings }}
   {{- $isDatabase := hasPrefix "actors__storage__databases__" (lower $name) }}
-  {{- if or (eq $.role "silo") (and (eq $.role "backup") $isDatabase) }}
+  {{- if or (eq $.role "silo") (and $isJob $isDatabase) }}
     {{- $_ := set $settings $name $key }}
   {{- end }}
 {{- end }}
@@ -77,7 +103,7 @@ silo{{ if .Values.front.image }} client{{ end }}
 {{/* The keys of the Secret that a role gets as files, separated by spaces. */}}
 {{- define "actors.secretKeys" -}}
 {{- $keys := concat (include "actors.secretSettings" . | fromJson | values) (.root.Values.secretFiles | default list) }}
-{{- if ne .role "backup" }}
+{{- if has .role (list "silo" "client") }}
   {{- $keys = append $keys "owner-token" }}
 {{- end }}
 {{- $keys | uniq | sortAlpha | join " " }}
@@ -129,4 +155,45 @@ securityContext:
 allowPrivilegeEscalation: false
 readOnlyRootFilesystem: true
 capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* Your volumes or mounts, as more items of a list. */}}
+{{- define "actors.items" -}}
+{{- range . }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* The pod that runs 'actors store backup' or 'actors store restore'. It also takes "args". */}}
+{{- define "actors.storePod" -}}
+{{- $values := .root.Values -}}
+metadata:
+  labels: {{ include "actors.podLabels" . }}
+  annotations: {{ $values.podAnnotations | default dict | toJson }}
+spec:
+  {{- include "actors.pod" .root | nindent 2 }}
+  automountServiceAccountToken: false
+  restartPolicy: Never
+  containers:
+    - name: {{ .role }}
+      image: {{ $values.backup.image | quote }}
+      command: [actors, store, {{ .role }}]
+      args: {{ toJson .args }}
+      envFrom:
+        - configMapRef: {name: {{ include "actors.configMap" .root }}}
+      env:
+        {{- include "actors.secretVariables" . | trim | nindent 8 }}
+      resources: {{ $values.backup.resources | default dict | toJson }}
+      securityContext:
+        {{- include "actors.containerSecurity" .root | nindent 8 }}
+      volumeMounts:
+        - {name: tmp, mountPath: /tmp}
+        - {name: secrets, mountPath: /run/secrets/actors, readOnly: true}
+        - {name: backups, mountPath: /backups}
+        {{- include "actors.items" $values.backup.volumeMounts | indent 8 }}
+  volumes:
+    {{- include "actors.volumes" . | nindent 4 }}
+    - name: backups
+      persistentVolumeClaim: {claimName: {{ $values.backup.claim | quote }}}
+    {{- include "actors.items" $values.backup.volumes | indent 4 }}
 {{- end }}

@@ -36,15 +36,69 @@
   {{- $secret = print $secret "|" $start "actors__sagas__secrets__" }}
 {{- end }}
 {{- $secretSettings := .Values.silo.secretSettings | default dict }}
-{{- range keys $settings $secretSettings | uniq | sortAlpha }}
+{{- /* An argument is a setting too, and overrides the variable. */}}
+{{- $arguments := list }}
+{{- range concat (.Values.silo.args | default list) (.Values.front.args | default list) }}
+  {{- $arguments = append $arguments (regexReplaceAll "^[-/]*([^=]*)(?s:.*)" . "${1}" | replace ":" "__") }}
+{{- end }}
+{{- $shutdown := include "actors.shutdownSetting" . }}
+{{- range concat (keys $settings $secretSettings) $arguments | uniq | sortAlpha }}
   {{- if regexMatch $authentication . }}
     {{- $errors = append $errors (printf "%s cannot be set: callers always need a token. Remove it." .) }}
   {{- else if regexMatch $owned . }}
     {{- $errors = append $errors (printf "%s is set by the chart. Use the values secret, clustering, clusterId and tls." .) }}
   {{- else if and (hasKey $settings .) (regexMatch $secret .) }}
     {{- $errors = append $errors (printf "settings.%s is a secret. Put it into the Secret, and name its key in silo.secretSettings." .) }}
+  {{- else if and (has . $arguments) (regexMatch $secret .) }}
+    {{- $errors = append $errors (printf "The argument %s is a secret. Put it into the Secret, and name its key in silo.secretSettings." .) }}
+  {{- else if and (has . $arguments) (regexMatch $shutdown .) }}
+    {{- $errors = append $errors (printf "The grace period cannot follow the argument %s. Set settings.DOTNET_SHUTDOWNTIMEOUTSECONDS." .) }}
+  {{- else if and (regexMatch $shutdown .) (not (regexMatch "^[0-9]{1,6}$" (get $settings .))) }}
+    {{- $errors = append $errors (printf "settings.%s is '%s'. Use a whole number of seconds, such as \"600\"." . (get $settings .)) }}
   {{- else if and (hasKey $secretSettings .) (hasSuffix "_FILE" .) }}
     {{- $errors = append $errors (printf "silo.secretSettings.%s ends in _FILE, which the chart adds. Remove that ending." .) }}
+  {{- end }}
+{{- end }}
+
+{{- range list "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
+  {{- if hasKey ($.Values.podLabels | default dict) . }}
+    {{- $errors = append $errors (printf "podLabels.%s is set by the chart, which selects its pods by it. Remove it." .) }}
+  {{- end }}
+{{- end }}
+
+{{- range $part := list "silo" "front" "backup" }}
+  {{- $values := get $.Values $part }}
+  {{- $names := list "tmp" "secrets" (ternary "backups" "tls" (eq $part "backup")) }}
+  {{- range $values.volumes }}
+    {{- if has .name $names }}
+      {{- $errors = append $errors (printf "%s.volumes has the name '%s', which the pod has already. Use another." $part .name) }}
+    {{- end }}
+    {{- $names = append $names .name }}
+  {{- end }}
+  {{- range $values.volumeMounts }}
+    {{- if not (has .name $names) }}
+      {{- $errors = append $errors (printf "%s.volumes has no volume '%s', which %s.volumeMounts names. Add it." $part .name $part) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- if include "actors.restoring" . }}
+  {{- if not .Values.backup.claim }}
+    {{- $errors = append $errors "restore.from needs backup.image and backup.claim. Set both." }}
+  {{- end }}
+  {{- /* A silo would create an empty store in the new database, or go on beside the restored one. */}}
+  {{- $silos := list }}
+  {{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
+    {{- $labels := .metadata.labels | default dict }}
+    {{- $isSilo := eq (get $labels "app.kubernetes.io/name") "actors-silo" }}
+    {{- $isOurs := eq (get $labels "app.kubernetes.io/instance") $fullname }}
+    {{- if and $isSilo $isOurs (not (has .status.phase (list "Failed" "Succeeded"))) }}
+      {{- $silos = append $silos .metadata.name }}
+    {{- end }}
+  {{- end }}
+  {{- if $silos }}
+    {{- $advice := "To restore, first upgrade with silo.replicas=0 and front.replicas=0, and wait until these pods are gone." }}
+    {{- $errors = append $errors (printf "Silos still run: %s. %s" (join ", " $silos) $advice) }}
   {{- end }}
 {{- end }}
 

@@ -16,6 +16,10 @@ data:
   Actors__Security__Tls__CertificateFile: /tls/tls.crt
   Actors__Security__Tls__KeyFile: /tls/tls.key
   Actors__Security__Tls__AuthoritiesFile: /tls/ca.crt
+  {{- if not (include "actors.chosenShutdown" .) }}
+  # Also for a host that does not use RunActorsAsync, and would have 30 s.
+  DOTNET_SHUTDOWNTIMEOUTSECONDS: "120"
+  {{- end }}
   {{- range $name, $value := .Values.settings }}
   {{ quote $name }}: {{ quote $value }}
   {{- end }}

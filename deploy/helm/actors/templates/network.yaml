@@ -4,8 +4,12 @@
 {{- if .Values.backup.claim }}
   {{- $roles = append $roles "backup" }}
 {{- end }}
+{{- if include "actors.restoring" . }}
+  {{- $roles = append $roles "restore" }}
+{{- end }}
 {{- range $role := $roles }}
 {{- $node := dict "root" $ "role" $role }}
+{{- $isMember := has $role (list "silo" "client") }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -15,7 +19,7 @@ spec:
   podSelector:
     matchLabels: {{ include "actors.selector" $node }}
   policyTypes: [Ingress, Egress]
-  {{- if ne $role "backup" }}
+  {{- if $isMember }}
   ingress:
     - from:
         - namespaceSelector: {matchLabels: {actors.example.com/may-scrape: "true"}}
@@ -36,7 +40,7 @@ spec:
     {{- end }}
   {{- end }}
   egress:
-    {{- if ne $role "backup" }}
+    {{- if $isMember }}
     - to:
         - podSelector: {matchLabels: {{ $silos }}}
       ports: [{{ if eq $role "silo" }}{port: 11111}, {{ end }}{port: 30000}]

@@ -11,6 +11,9 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ include "actors.name" $node }}
+  {{- with $.Values.serviceAccountAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 automountServiceAccountToken: false
 ---
 apiVersion: policy/v1
@@ -30,12 +33,16 @@ metadata:
   name: {{ include "actors.name" $node }}
   labels: {{ include "actors.selector" $node }}
 spec:
+  {{- if include "actors.restoring" $ }}
+  replicas: 0
   {{- /* Left out for an autoscaler. */}}
-  {{- if not (kindIs "invalid" $values.replicas) }}
+  {{- else if not (kindIs "invalid" $values.replicas) }}
   replicas: {{ int $values.replicas }}
   {{- end }}
   # Replaces one pod at a time. The new one is ready before the old one stops.
   minReadySeconds: 10
+  # Longer than the startup probe.
+  progressDeadlineSeconds: 900
   strategy:
     type: RollingUpdate
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
@@ -43,14 +50,16 @@ spec:
     matchLabels: {{ include "actors.selector" $node }}
   template:
     metadata:
-      labels: {{ include "actors.selector" $node }}
+      labels: {{ include "actors.podLabels" $node }}
       annotations: {{ mergeOverwrite $annotations ($.Values.podAnnotations | default dict) | toJson }}
     spec:
       {{- include "actors.pod" $ | nindent 6 }}
       serviceAccountName: {{ include "actors.name" $node }}
       automountServiceAccountToken: {{ $.Values.automountServiceAccountToken }}
-      # 5 s for preStop, at most two minutes to drain and hand over, and a margin.
-      terminationGracePeriodSeconds: 150
+      # On Arm, process 1 cannot abort itself, as a silo that was declared dead must.
+      shareProcessNamespace: true
+      # The program's time to stop, 5 s for preStop, and a margin. A program of 0.6.0 or earlier has 120 s whatever the setting is.
+      terminationGracePeriodSeconds: {{ add (max 120 (include "actors.chosenShutdown" $)) 30 }}
       # Counts only the pods of one version, and only the nodes that can take them.
       topologySpreadConstraints:
         {{- range $key := list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
@@ -65,6 +74,9 @@ spec:
       containers:
         - name: {{ $role }}
           image: {{ $values.image | quote }}
+          {{- with $values.args }}
+          args: {{ toJson . }}
+          {{- end }}
           ports:
             - {name: http, containerPort: 7400}
             {{- if $isSilo }}
@@ -106,8 +118,10 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: secrets, mountPath: /run/secrets/actors, readOnly: true}
             - {name: tls, mountPath: /tls, readOnly: true}
+            {{- include "actors.items" $values.volumeMounts | indent 12 }}
       volumes:
         {{- include "actors.volumes" $node | nindent 8 }}
         - name: tls
           secret: {secretName: {{ include "actors.tlsSecret" $node | quote }}, defaultMode: 0440}
+        {{- include "actors.items" $values.volumes | indent 8 }}
 {{- end }}
