@@ -44,7 +44,7 @@ public static class ActorsRightEndpointConventionBuilderExtensions
     {
         if (endpoint.ApplicationServices.GetService<Callers>() is null)
         {
-            throw new ActorsSetupException("RequireActorsRight has no services. Call builder.AddActorsServer() or builder.AddActorsHttp().");
+            throw new ActorsSetupException("RequireActorsRight has no services. Call builder.AddActorsServer() or AddActorsHttp().");
         }
 
         var route = (endpoint as RouteEndpointBuilder)?.RoutePattern;

@@ -119,7 +119,7 @@ public sealed class ChartRestoreTests
         _cluster.Tools.Write("owner.token", release.OwnerToken);
         var script = string.Join('\n', commands.Where(words => !words.Contains("port-forward")).Select(words => string.Join(' ', words)))
             .Replace("localhost:7400", $"localhost:{silo.Port}", StringComparison.Ordinal);
-        var (code, output) = await _cluster.Tools.TryAsync(["bash", "-ec", script], Container.WithCommand(new Dictionary<string, string>()));
+        var (code, output) = await _cluster.Tools.TryAsync(["bash", "-ec", script], Container.WithCommand([]));
         Assert.True(code == 0, output);
         return output;
     }

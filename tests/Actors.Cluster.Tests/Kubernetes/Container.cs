@@ -24,7 +24,7 @@ internal sealed class Container(JsonNode spec)
     }
 
     /// <summary>The variables that put <c>actors</c> and <c>pg_dump</c> into PATH, as in the image of the command.</summary>
-    public static Dictionary<string, string> WithCommand(IDictionary<string, string> variables)
+    public static Dictionary<string, string> WithCommand(Dictionary<string, string> variables)
     {
         string?[] path = [Built("Actors.Cli"), ServerBinaries.FindPostgres(), Environment.GetEnvironmentVariable("PATH")];
         return new Dictionary<string, string>(variables)

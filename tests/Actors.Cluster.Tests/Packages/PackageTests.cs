@@ -69,11 +69,13 @@ public sealed class PackageTests(PackageFeed feed) : IClassFixture<PackageFeed>
             export GIT_CONFIG_GLOBAL=/dev/null
             (cd Cloned && git init -q && git add . && git -c user.name=me -c user.email=me@example.com commit -qm first)
             git clone -q -c core.autocrlf=true Cloned Again
-            git -C Again ls-files --eol deploy README.md
+            git -C Again ls-files --eol deploy README.md Dockerfile .dockerignore
             """, Cancel);
 
         Assert.Matches(@"w/crlf .*README\.md", output);
         Assert.Matches(@"w/lf .*deploy/local/up", output);
+        string[] forContainers = ["Dockerfile", ".dockerignore", "deploy/values.yaml"];
+        Assert.All(forContainers, file => Assert.Contains($"\t{file}\n", output, StringComparison.Ordinal));
     }
 
     [Fact]

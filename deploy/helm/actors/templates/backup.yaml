@@ -10,7 +10,9 @@ spec:
   schedule: {{ .Values.backup.schedule | trim | quote }}
   timeZone: Etc/UTC
   concurrencyPolicy: Forbid
-  suspend: {{ not (empty (include "actors.restoring" .)) }}
+  {{- if include "actors.restoring" . }}
+  suspend: true
+  {{- end }}
   jobTemplate:
     spec:
       backoffLimit: 2

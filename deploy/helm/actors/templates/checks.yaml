@@ -50,7 +50,7 @@
   {{- else if and (hasKey $settings .) (regexMatch $secret .) }}
     {{- $errors = append $errors (printf "settings.%s is a secret. Put it into the Secret, and name its key in silo.secretSettings." .) }}
   {{- else if and (has . $arguments) (regexMatch $secret .) }}
-    {{- $errors = append $errors (printf "The argument %s is a secret. Put it into the Secret, and name its key in silo.secretSettings." .) }}
+    {{- $errors = append $errors (printf "The argument %s is a secret. Put it into the Secret, and use silo.secretSettings." .) }}
   {{- else if and (has . $arguments) (regexMatch $shutdown .) }}
     {{- $errors = append $errors (printf "The grace period cannot follow the argument %s. Set settings.DOTNET_SHUTDOWNTIMEOUTSECONDS." .) }}
   {{- else if and (regexMatch $shutdown .) (not (regexMatch "^[0-9]{1,6}$" (get $settings .))) }}
