@@ -14,9 +14,6 @@ internal sealed partial class MembershipWatch(
     [FromKeyedServices(CallersMembershipTable.Provider)] IMembershipTable table, ISiloStatusOracle silo, TimeProvider time, ILogger<MembershipWatch> logger)
     : PeriodicService("read the membership table", time, logger)
 {
-    /// <summary>The exit code of a silo that must be restarted.</summary>
-    internal const int StartAgain = 3;
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly MembershipMemory _memory = new();
@@ -53,10 +50,7 @@ internal sealed partial class MembershipWatch(
     private void End(string loss)
     {
         LogLost(Logger, loss);
-        // Another thread writes the log, and may not do so before the process exits.
-        Console.Error.WriteLine(
-            $"The membership table was lost: {loss}. This silo exits. Its supervisor must restart it to join the new table.");
-        Environment.Exit(StartAgain);
+        ProcessEnd.Now($"The membership table was lost: {loss}. This silo exits. Its supervisor must restart it to join the new table.");
     }
 
     [LoggerMessage(

@@ -27,6 +27,7 @@ internal sealed class OrleansPlace : IHostedService
 
         var isSilo = orleans.ImplementationType is not null;
         ActorsDefaults.AddTo(services);
+        ProcessEnd.EnsureAfterCrash();
         services.AddSingleton(provider => new OrleansLifetime(provider, isSilo));
         services[services.IndexOf(orleans)] = ServiceDescriptor.Singleton<IHostedService, OrleansPlace>(Create);
         services.Insert(0, ServiceDescriptor.Singleton<IHostedService, FirstHostedService>());

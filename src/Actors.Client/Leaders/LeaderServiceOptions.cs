@@ -1,3 +1,5 @@
+using Actors.Hosting;
+
 namespace Actors.Leaders;
 
 /// <summary>Options of a leader service.</summary>
@@ -21,10 +23,10 @@ public sealed class LeaderServiceOptions
     public OverrunAction OnOverrun { get; set; } = OverrunAction.Log;
 
     /// <summary>
-    /// Ends the process for <see cref="OverrunAction.FailFast"/>. The argument is the reason. Default:
-    /// <see cref="Environment.FailFast(string)"/>.
+    /// Ends the process for <see cref="OverrunAction.FailFast"/>. The argument is the reason. Default: writes the reason to standard
+    /// error, and exits at once with code 3. No service is stopped, and no handler of <see cref="AppDomain.ProcessExit"/> runs.
     /// </summary>
-    public Action<string> FailFast { get; set; } = Environment.FailFast;
+    public Action<string> FailFast { get; set; } = ProcessEnd.Now;
 }
 
 /// <summary>What to do if a term is lost while the service is still running, when another leader may already exist.</summary>

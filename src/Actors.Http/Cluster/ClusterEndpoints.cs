@@ -22,7 +22,7 @@ internal static class ClusterEndpoints
     internal static void MapHealth(this IEndpointRouteBuilder root)
     {
         root.ServiceProvider.GetRequiredService<MappedApi>().HasHealthChecks = true;
-        root.MapMethods("/livez", HeadRequests.Methods, () => Results.Text("alive")).ExcludeFromDescription().AllowAnonymous();
+        root.MapMethods("/livez", HeadRequests.Methods, Alive).ExcludeFromDescription().AllowAnonymous();
         root.MapMethods("/readyz", HeadRequests.Methods, ReadyAsync).ExcludeFromDescription().AllowAnonymous();
     }
 
@@ -31,6 +31,13 @@ internal static class ClusterEndpoints
         var cluster = await actors.DescribeClusterAsync(cancellationToken).ConfigureAwait(false);
         var silos = cluster.Silos.Select(silo => new SiloBody(silo.Address, silo.Status, silo.Host, silo.Version, silo.StartedAt));
         return TypedResults.Ok(new ClusterBody(cluster.ClusterId, [.. silos], [.. cluster.LostSilos.Select(LostSiloBody.Of)]));
+    }
+
+    // A silo that was declared dead never recovers. One that stops declares itself dead, and must be left to finish.
+    private static IResult Alive(HttpContext context, Drain drain)
+    {
+        var isDead = context.RequestServices.GetService<ISiloStatusOracle>()?.CurrentStatus == SiloStatus.Dead;
+        return isDead && !drain.IsStopping ? NotReady("This silo was declared dead. Restart it.") : Results.Text("alive");
     }
 
     // Ready means that a silo responds, its storage works, and this process is not stopping.

@@ -59,6 +59,7 @@ internal static class KernelServices
     private static void AddLifecycle(this IServiceCollection services)
     {
         ProcessTimeProvider.AddTo(services);
+        ExitingErrorHandler.AddTo(services);
 
         // Right after FirstHostedService, so that the host creates it before the silo.
         services.Insert(1, ServiceDescriptor.Singleton<IHostedService, WarmUp>());
