@@ -45,7 +45,10 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
         {
             throw new ActorsSetupException(
                 $"The silo cannot listen at {endpoint.Address}: {exception.Message}. Set Actors:Silo:Address (Actors__Silo__Address) to an address of this machine. "
-                + "If other silos reach this machine at a different address, set Actors:Silo:ListenAddress (Actors__Silo__ListenAddress) to 0.0.0.0.", exception);
+                + "If other silos reach this machine at a different address, set Actors:Silo:ListenAddress "
+                + "(Actors__Silo__ListenAddress) to 0.0.0.0.",
+                exception)
+            { IsTransient = true };
         }
 
         var local = endpoint.Address.Equals(IPAddress.Any) ? new IPEndPoint(IPAddress.Loopback, endpoint.Port)
@@ -53,7 +56,9 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
             : endpoint;
         if (!await AnswersAsync(local, cancellationToken).ConfigureAwait(false)) return;
         throw new ActorsSetupException(
-            $"Another process already listens at {endpoint}. Stop it, or set {setting} ({setting.Replace(":", "__", StringComparison.Ordinal)}) to a free port.");
+            $"Another process already listens at {endpoint}. Stop it, or set {setting} "
+            + $"({setting.Replace(":", "__", StringComparison.Ordinal)}) to a free port.")
+        { IsTransient = true };
     }
 
     /// <summary>
@@ -74,7 +79,9 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
             if (now.IAmAliveTime == before.IAmAliveTime) continue;
             throw new ActorsSetupException(
                 $"Another silo of this cluster already uses {endpoint} ({now.HostName}). "
-                + "Give this silo its own endpoint with Actors:Silo:Address (Actors__Silo__Address) or Actors:Silo:Port (Actors__Silo__Port).");
+                + "Give this silo its own endpoint with Actors:Silo:Address (Actors__Silo__Address) "
+                + "or Actors:Silo:Port (Actors__Silo__Port).")
+            { IsTransient = true };
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using Orleans.Clustering.Redis;
 using StackExchange.Redis;
@@ -21,7 +22,7 @@ internal static class RedisFaults
 
         for (var inner = exception; inner is not null; inner = inner.InnerException)
         {
-            if (inner is RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } || IsRefusal(inner.Message))
+            if (IsFailedLogin(inner) || IsRefusal(inner.Message))
             {
                 return $"Redis at {place} rejected the user name or the password. Correct them in ConnectionStrings:actors_redis (ConnectionStrings__actors_redis), "
                     + "such as 127.0.0.1:6379,user=actors,password=secret.";
@@ -37,12 +38,27 @@ internal static class RedisFaults
         return null;
     }
 
+    /// <summary>Whether the server is loading its data, runs a script, fails over, or has no free connection.</summary>
+    internal static bool IsBusy(Exception exception)
+    {
+        var hasBusyCode = exception.Message.Split(' ')[0] is "LOADING" or "BUSY" or "MASTERDOWN" or "CLUSTERDOWN" or "TRYAGAIN";
+        return hasBusyCode || exception.Message.Contains("max number of clients", StringComparison.Ordinal);
+    }
+
     /// <summary>Whether the membership table does not exist. Only the message of Orleans' provider says so.</summary>
     internal static bool IsMissing(Exception exception)
         => exception is RedisClusteringException && exception.Message.Contains("version is missing", StringComparison.Ordinal);
 
     /// <summary>An address as host:port.</summary>
     internal static string Text(EndPoint endpoint) => endpoint is DnsEndPoint name ? $"{name.Host}:{name.Port}" : $"{endpoint}";
+
+    // The client reports the same failure if the connection breaks in the TLS handshake, as behind a proxy whose server is down.
+    private static bool IsFailedLogin(Exception exception)
+    {
+        if (exception is not RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure }) return false;
+        var cause = exception.GetBaseException();
+        return cause is not (IOException or SocketException or OperationCanceledException) && !IsBusy(cause);
+    }
 
     private static AuthenticationException? FindTlsFault(Exception? exception)
         => exception is null ? null : exception as AuthenticationException ?? FindTlsFault(exception.InnerException);

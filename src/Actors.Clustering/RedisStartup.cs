@@ -35,7 +35,9 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
                 {
                     throw new ActorsSetupException(
                         $"Redis at {Place} cannot be reached (waited {options.Value.StartTimeout.TotalSeconds:0} s, Actors:Clustering:StartTimeout). "
-                        + "Check that it is running, and check ConnectionStrings:actors_redis (ConnectionStrings__actors_redis).", exception);
+                        + "Check that it is running, and check ConnectionStrings:actors_redis (ConnectionStrings__actors_redis).",
+                        exception)
+                    { IsTransient = true };
                 }
 
                 if (attempt == 0) LogWaiting(logger, Place, options.Value.StartTimeout);
@@ -51,7 +53,9 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
         if (!servers.Exists(server => !server.IsReplica))
         {
             throw new ActorsSetupException(
-                $"Redis at {Place} is a replica, which accepts no writes. Set ConnectionStrings:actors_redis (ConnectionStrings__actors_redis) to the primary.");
+                $"Redis at {Place} is a replica, which accepts no writes. "
+                + "Set ConnectionStrings:actors_redis (ConnectionStrings__actors_redis) to the primary.")
+            { IsTransient = true };
         }
 
         await CheckDatabaseAsync(redis).ConfigureAwait(false);
@@ -78,16 +82,20 @@ internal sealed partial class RedisStartup(IOptions<ClusteringOptions> options, 
         catch (Exception exception) when (exception is RedisServerException or RedisCommandException)
         {
             var fault = RedisFaults.Explain(exception, Place) ?? $"Redis at {Place} refuses the database {number}: {exception.Message}";
-            throw new ActorsSetupException(fault, exception);
+            throw new ActorsSetupException(fault, exception) { IsTransient = RedisFaults.IsBusy(exception) };
         }
     }
 
-    private static async Task<List<string>> FaultsAsync(IServer server)
+    private async Task<List<string>> FaultsAsync(IServer server)
     {
         try
         {
             var info = await server.InfoAsync().ConfigureAwait(false);
             return RedisState.Faults(info.SelectMany(section => section).DistinctBy(line => line.Key).ToDictionary());
+        }
+        catch (RedisServerException exception) when (RedisFaults.IsBusy(exception))
+        {
+            throw new ActorsSetupException($"Redis at {Place} cannot be used yet: {exception.Message}", exception) { IsTransient = true };
         }
         catch (RedisServerException exception)
         {

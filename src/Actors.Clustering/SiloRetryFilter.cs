@@ -1,6 +1,8 @@
 using Actors.Hosting;
+using Actors.Storage.Postgres;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Npgsql;
 
 namespace Actors.Clustering;
 
@@ -26,9 +28,19 @@ internal sealed partial class SiloRetryFilter(
         return true;
     }
 
-    private string? Explain(Exception exception) => options.Value.Provider == ClusteringProvider.Redis
-        ? RedisFaults.Explain(exception, RedisAddress.Place(options.Value.Redis!))
-        : postgres?.Explain(exception);
+    private string? Explain(Exception exception)
+    {
+        var clustering = options.Value;
+        if (clustering.Provider == ClusteringProvider.Redis) return RedisFaults.Explain(exception, RedisAddress.Place(clustering.Redis!));
+        return IsTransientInPostgres(exception) ? null : postgres?.Explain(exception);
+    }
+
+    private static bool IsTransientInPostgres(Exception? exception) => exception switch
+    {
+        null => false,
+        PostgresException refused => PostgresFaults.IsTransient(refused),
+        _ => IsTransientInPostgres(exception.InnerException),
+    };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The client is waiting for its cluster. {Reason} The error is: {Error}")]
     private partial void LogWaiting(string reason, string error);

@@ -22,6 +22,17 @@ internal static class PostgresFaults
         return refused.SqlState is ['5', '7', 'P', ..] or PostgresErrorCodes.TooManyConnections or ['0', '8', ..];
     }
 
+    /// <summary>
+    /// Whether a later start may succeed, as after a full disk or a lock's timeout. It cannot after a refused login (28), without the
+    /// database or its schema (3D, 3F), or without a right or a feature (42, 0A).
+    /// </summary>
+    internal static bool IsTransient(NpgsqlException exception)
+    {
+        if (MayPass(exception)) return true;
+        if (exception is not PostgresException refused || IsUnsupportedParameter(refused)) return false;
+        return refused.SqlState[..2] is not ("28" or "3D" or "3F" or "42" or "0A");
+    }
+
     /// <summary>Returns what is wrong and what to do about it.</summary>
     /// <param name="exception">The failure.</param>
     /// <param name="schema">The schema that the user must be able to create.</param>

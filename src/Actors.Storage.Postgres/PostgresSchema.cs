@@ -90,14 +90,16 @@ internal static class PostgresSchema
         var text = await MetaAsync(connection, "schema", cancellationToken).ConfigureAwait(false);
         if (!SchemaVersion.TryParse(text, Steps.Length, out var version))
         {
-            throw new ActorsSetupException(SchemaVersion.ExplainUnknown(place, text, Steps.Length));
+            throw new ActorsSetupException(SchemaVersion.ExplainUnknown(place, text, Steps.Length))
+            { IsTransient = SchemaVersion.IsUnfinished(text) };
         }
 
         if (await Sql.ScalarAsync(connection, PostgresUpgrade.RunningSilos, cancellationToken).ConfigureAwait(false) is string silos)
         {
             throw new ActorsSetupException(
                 $"{place} must be migrated, but silos of an earlier release use it from {silos}. They would misread it afterwards. "
-                + "Nothing was changed. Stop all of them, then start this silo again.");
+                + "Nothing was changed. Stop all of them, then start this silo again.")
+            { IsTransient = true };
         }
 
         return version;

@@ -22,6 +22,12 @@ internal sealed record PostgresServerState(Version Version, string Encoding, boo
 
     internal bool ClockIsOff => Clock.Duration() > ClockWarning;
 
+    /// <summary>Whether a failover can end its <see cref="Faults"/>.</summary>
+    internal bool OnlyAwaitsPromotion => Replica && Faults().Count == 1;
+
+    /// <summary>Whether NTP can end its <see cref="Risks"/>, as it does soon after a machine has booted.</summary>
+    internal bool HasOnlyWrongClock => Off.Count == 0 && Clock.Duration() > ClockMax;
+
     internal static async Task<PostgresServerState> ReadAsync(NpgsqlConnection connection, TimeProvider time, CancellationToken cancellationToken)
     {
         // Neon never reads a server's own files after a crash. A commit waits for a majority of its log servers instead.

@@ -47,7 +47,8 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
             {
                 var waits = PostgresFaults.MayPass(exception) && time.GetElapsedTime(started) < rules.StartTimeout;
                 var fault = PostgresFaults.Explain(exception, rules.Schema);
-                if (!waits) throw new ActorsSetupException($"{Place} cannot be used: {fault}", exception);
+                var isTransient = PostgresFaults.IsTransient(exception);
+                if (!waits) throw new ActorsSetupException($"{Place} cannot be used: {fault}", exception) { IsTransient = isTransient };
                 if (attempt == 0) LogWaiting(logger, Place, rules.StartTimeout, exception.Message);
             }
 
@@ -70,7 +71,10 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
     private async Task CheckAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         var server = await PostgresServerState.ReadAsync(connection, time, cancellationToken).ConfigureAwait(false);
-        if (server.Faults() is { Count: > 0 } faults) throw new ActorsSetupException(Lines(faults, "."));
+        if (server.Faults() is { Count: > 0 } faults)
+        {
+            throw new ActorsSetupException(Lines(faults, ".")) { IsTransient = server.OnlyAwaitsPromotion };
+        }
 
         // A start has several steps, and each checks its connection.
         var warns = !_wasChecked;
@@ -79,8 +83,9 @@ internal sealed partial class PostgresStart(NpgsqlDataSource source, PostgresSta
         if (server.Risks() is not { Count: > 0 } risks) return;
         if (!rules.AllowUnsafe)
         {
-            throw new ActorsSetupException(
-                Lines(risks, $". To use it anyway, set {rules.Section}:AllowUnsafe ({rules.Section.Replace(":", "__", StringComparison.Ordinal)}__AllowUnsafe) to true."));
+            var variable = $"{rules.Section.Replace(":", "__", StringComparison.Ordinal)}__AllowUnsafe";
+            throw new ActorsSetupException(Lines(risks, $". To use it anyway, set {rules.Section}:AllowUnsafe ({variable}) to true."))
+            { IsTransient = server.HasOnlyWrongClock };
         }
 
         if (!warns) return;

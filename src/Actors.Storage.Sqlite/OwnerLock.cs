@@ -20,7 +20,8 @@ internal static class OwnerLock
             throw new ActorsSetupException(
                 $"The database file '{databasePath}' is in use by another node, which holds the lock file '{path}'. Only one node can use a file. "
                 + "Stop the other node, or configure another file. To run several nodes, use PostgreSQL.",
-                exception);
+                exception)
+            { IsTransient = true };
         }
     }
 }

@@ -141,13 +141,20 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
         catch (SqliteException exception)
         {
             throw new ActorsSetupException(
-                $"The database file '{path}' cannot be used: {exception.Message}. Check that it is a SQLite file, that the node can write it, and that the disk is not full.", exception);
+                $"The database file '{path}' cannot be used: {exception.Message}. "
+                + "Check that it is a SQLite file, that the node can write it, and that the disk is not full.",
+                exception)
+            { IsTransient = IsTransient(exception) };
         }
         finally
         {
             _opening.Release();
         }
     }
+
+    private static bool IsTransient(SqliteException exception) => exception.SqliteErrorCode
+        is SQLitePCL.raw.SQLITE_BUSY or SQLitePCL.raw.SQLITE_LOCKED or SQLitePCL.raw.SQLITE_NOMEM or SQLitePCL.raw.SQLITE_IOERR
+        or SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_CANTOPEN;
 
     private Threads OpenThreads(string path)
     {
@@ -164,7 +171,10 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new ActorsSetupException(
-                $"The folder of the database file '{path}' is not writable: {exception.Message} Give the node's user write access, or configure another path.", exception);
+                $"The folder of the database file '{path}' is not writable: {exception.Message} "
+                + "Give the node's user write access, or configure another path.",
+                exception)
+            { IsTransient = exception is IOException };
         }
 
         return new Threads(path);

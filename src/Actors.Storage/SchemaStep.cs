@@ -21,6 +21,9 @@ internal static class SchemaVersion
     internal static bool TryParse(string? text, int latest, out int version)
         => int.TryParse(text ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out version) && version <= latest;
 
+    /// <summary>Whether a restore or an import has begun, and may still be running.</summary>
+    internal static bool IsUnfinished(string? text) => Unfinished.Find(text) is not null;
+
     internal static string ExplainUnknown(string place, string? text, int latest)
         => Unfinished.Find(text)?.Explain(place, "drop the schema 'actors' in each database")
         ?? $"{place} has schema version {text}, but this program only supports versions up to {latest}. Nothing was changed. "

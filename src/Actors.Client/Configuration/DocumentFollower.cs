@@ -67,7 +67,8 @@ internal sealed partial class DocumentFollower(
     private ActorsSetupException CannotStart(string reason, Exception? inner = null) => new(
         $"The application needs the settings in the document '{provider.Document}'. {reason} "
         + "To start without them, pass optional: true to AddActorsConfiguration.",
-        inner);
+        inner)
+    { IsTransient = inner is not null };
 
     private async Task PollAsync(CancellationToken cancellationToken)
     {

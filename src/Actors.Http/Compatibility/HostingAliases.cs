@@ -28,7 +28,7 @@ public static class HostingAliases
         catch (Exception exception) when (Faults(exception, explain) is { Count: > 0 } faults)
         {
             foreach (var fault in faults) await Console.Error.WriteLineAsync(fault).ConfigureAwait(false);
-            return ActorsApplication.CannotStart;
+            return FailedStart.ExitCodeOf(exception);
         }
         catch (Exception exception) when (stopping.IsCancellationRequested && ActorsApplication.IsCancellation(exception))
         {

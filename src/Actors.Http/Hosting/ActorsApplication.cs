@@ -15,7 +15,7 @@ namespace Microsoft.AspNetCore.Builder;
 /// <summary>Runs a web application as a server of its own, and explains why it cannot start.</summary>
 public static class ActorsApplication
 {
-    /// <summary>The exit code when the settings, the storage or the cluster do not allow a start.</summary>
+    /// <summary>The exit code when a restart cannot help: somebody must correct the settings, the storage or the program.</summary>
     public const int CannotStart = 2;
 
     private const string HostCategory = "Microsoft.Extensions.Hosting.Internal.Host";
@@ -52,8 +52,9 @@ public static class ActorsApplication
     }
 
     /// <summary>
-    /// Builds the application, maps the HTTP API and runs until the process stops. Returns the exit code: 0, or <see cref="CannotStart"/> after
-    /// writing to standard error what is wrong with the settings, the storage or the cluster. With the argument <c>ready</c>, the program
+    /// Builds the application, maps the HTTP API and runs until the process stops. Returns the exit code: 0 after a stop. After a
+    /// failed start, it writes the reason to standard error, and returns 3 if a restart may help, otherwise <see cref="CannotStart"/>.
+    /// With the argument <c>ready</c>, the program
     /// only checks whether the process with the same settings is ready, and returns 0 if it is. Use this for health checks of containers.
     /// </summary>
     /// <param name="builder">A web application with <c>AddActorsServer</c>, or with <c>AddActorsClient</c> and <c>AddActorsHttp</c>.</param>
@@ -90,7 +91,7 @@ public static class ActorsApplication
         {
             if (isUnderFactory) throw new ActorsSetupException(string.Join(Environment.NewLine, faults), exception);
             foreach (var fault in faults) await Console.Error.WriteLineAsync(fault).ConfigureAwait(false);
-            return CannotStart;
+            return FailedStart.ExitCodeOf(exception);
         }
         catch (Exception exception) when (stopping.IsCancellationRequested && IsCancellation(exception))
         {

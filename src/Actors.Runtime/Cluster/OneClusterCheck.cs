@@ -147,7 +147,8 @@ internal sealed partial class OneClusterCheck(
 
     private static ActorsSetupException Refuse(string fault) => new(
         $"{fault} No record was written. Give all silos the same Actors:Clustering:Provider, the same Actors:ClusterId and the same "
-        + "address of the table. To move the membership table, stop all silos first.");
+        + "address of the table. To move the membership table, stop all silos first.")
+    { IsTransient = true };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Fault} Waiting up to {Timeout} for them to end.")]
     private static partial void LogWaiting(ILogger logger, string fault, TimeSpan timeout);

@@ -36,7 +36,8 @@ internal sealed partial class ReleaseCheck(OtherSilos others, ILogger<ReleaseChe
         if (FindFault(await others.WaitForReleasesAsync(cancellationToken)) is not { } fault) return;
         throw new ActorsSetupException(
             $"{fault} Stop all older silos before you start this one. "
-            + $"To upgrade without a stop, first upgrade all silos to release {Previous}.");
+            + $"To upgrade without a stop, first upgrade all silos to release {Previous}.")
+        { IsTransient = true };
     }
 
     private Task WatchAsync(CancellationToken stopping)

@@ -39,7 +39,8 @@ internal sealed class SameStoreCheck(IServiceProvider services, RecordStore stor
 
     private ActorsSetupException Refuse(string reason) => new(
         $"{store.FirstMember.Place} is not the database of this cluster: {reason}. Locks would be granted twice. "
-        + "Give all silos the same addresses of PostgreSQL. To change the store, stop all silos first.");
+        + "Give all silos the same addresses of PostgreSQL. To change the store, stop all silos first.")
+    { IsTransient = true };
 }
 
 /// <summary>Tells other silos which store this one uses.</summary>

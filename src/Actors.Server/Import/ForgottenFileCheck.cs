@@ -30,7 +30,8 @@ internal static partial class ForgottenFileCheck
         {
             return StoreFile.Inspect(path) switch
             {
-                { Retirement: { IsComplete: false } retirement } => throw new ActorsSetupException(retirement.Explain(path)),
+                { Retirement: { IsComplete: false } retirement }
+                    => throw new ActorsSetupException(retirement.Explain(path)) { IsTransient = true },
                 { Retirement: null, HasRecords: true } => "has records",
                 _ => null,
             };

@@ -198,7 +198,7 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
     internal Task UpdateFenceAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
         => _writes.UpdateFenceAsync(connection, cancellationToken);
 
-    public Exception Refuse(string message) => new ActorsSetupException(message);
+    public Exception Refuse(string message, bool isTransient = false) => new ActorsSetupException(message) { IsTransient = isTransient };
 
     private Task<object?> ExecuteAsync(string sql, NpgsqlParameter value, CancellationToken cancellationToken)
         => Reads.UseAsync((connection, _) => Sql.ScalarAsync(connection, sql, cancellationToken, value), cancellationToken);

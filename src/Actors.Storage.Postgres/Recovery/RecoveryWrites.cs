@@ -126,7 +126,8 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
                 throw new ActorsSetupException(
                     $"{place} cannot be recovered now, because a transaction on it does not end. Nothing was changed. Look for it in "
                     + "pg_stat_activity: it may wait for a synchronous standby.",
-                    exception);
+                    exception)
+                { IsTransient = true };
             }
         }
     }

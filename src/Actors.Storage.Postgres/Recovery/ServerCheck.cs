@@ -68,7 +68,11 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
         if (RestoreSigns.Find(facts, stamp, seen) is { } sign)
         {
             var highest = Math.Max(facts.Epoch.Number, seen?.Server.Epoch.Number ?? 0);
-            if (Epochs.ExplainClock(place, facts.Now, highest, facts.LastEventAt) is { } fault) throw new ActorsSetupException(fault);
+            if (Epochs.ExplainClock(place, facts.Now, highest, facts.LastEventAt) is { } fault)
+            {
+                throw new ActorsSetupException(fault) { IsTransient = true };
+            }
+
             var next = facts.Epoch.Next(Epochs.At(facts.Now), hold: null);
             var wasFirst = await writes.RecoverAsync(connection, facts, stamp, next, cancellationToken).ConfigureAwait(false);
             if (wasFirst) LogRecovered(place, sign);

@@ -72,7 +72,12 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
     /// <exception cref="ActorsSetupException">It is not the store's primary, or the store needs the operator.</exception>
     internal Task<VerifiedServer> VerifyAsync(VerifiedServer? failed)
     {
-        if (IsAwaited) throw new ActorsSetupException($"{place} could not be used since this silo started. Its log has the reason.");
+        if (IsAwaited)
+        {
+            throw new ActorsSetupException($"{place} could not be used since this silo started. Its log has the reason.")
+            { IsTransient = true };
+        }
+
         lock (_gate)
         {
             if (_server is { } server && server.Token != failed?.Token) return Task.FromResult(server);
@@ -101,7 +106,11 @@ internal sealed partial class ServerGuard(PostgresSources sources, ServerCheck c
             var connection = await sources.Reads.OpenConnectionAsync().ConfigureAwait(false);
             await using var closing = connection.ConfigureAwait(false);
             var state = await PostgresServerState.ReadAsync(connection, time, CancellationToken.None).ConfigureAwait(false);
-            if (state.Faults() is [var fault, ..]) throw new ActorsSetupException($"{place} {fault}.");
+            if (state.Faults() is [var fault, ..])
+            {
+                throw new ActorsSetupException($"{place} {fault}.") { IsTransient = state.OnlyAwaitsPromotion };
+            }
+
             var server = await AcceptAsync(connection, CancellationToken.None).ConfigureAwait(false);
 
             // Stopping a running cluster for these would do more harm than the risk.

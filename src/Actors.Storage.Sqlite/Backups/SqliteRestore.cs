@@ -27,7 +27,8 @@ internal sealed class SqliteRestore : IDisposable
     internal static void RefuseMarked(string path)
     {
         if (!File.Exists(DraftOf(path))) return;
-        throw new ActorsSetupException(Unfinished.Restore.Explain($"The file '{path}'", $"delete '{DraftOf(path)}'"));
+        throw new ActorsSetupException(Unfinished.Restore.Explain($"The file '{path}'", $"delete '{DraftOf(path)}'"))
+        { IsTransient = true };
     }
 
     /// <summary>Creates the draft, or empties that of an earlier run.</summary>

@@ -72,5 +72,5 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock, 
         => database.Reader.RunAsync<DatabaseUsage?>(
             session => SqliteUsage.Measure(session, database.FilePath, failures.Fault), cancellationToken);
 
-    public Exception Refuse(string message) => new ActorsSetupException(message);
+    public Exception Refuse(string message, bool isTransient = false) => new ActorsSetupException(message) { IsTransient = isTransient };
 }

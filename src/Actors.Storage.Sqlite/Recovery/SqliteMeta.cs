@@ -37,7 +37,8 @@ internal static class SqliteMeta
     {
         if (Get(session, MetaKeys.Restored) is null) return Epoch(session);
         var report = Report(session, now);
-        if (Epochs.ExplainClock(place, now, report.Epoch.Number, report.LastEventAt) is { } fault) throw new ActorsSetupException(fault);
+        var fault = Epochs.ExplainClock(place, now, report.Epoch.Number, report.LastEventAt);
+        if (fault is not null) throw new ActorsSetupException(fault) { IsTransient = true };
         return Recover(session, Epochs.At(now), hold: null);
     }
 

@@ -36,7 +36,7 @@ internal sealed class PlainMember : IStoreMember
 
     public Task<DatabaseUsage?> MeasureAsync(CancellationToken cancellationToken) => Task.FromResult<DatabaseUsage?>(null);
 
-    public Exception Refuse(string message) => new InvalidOperationException(message);
+    public Exception Refuse(string message, bool isTransient = false) => new InvalidOperationException(message);
 
     private static NotSupportedException Unsupported() => new("Only databases in SQLite, PostgreSQL and memory can be recovered.");
 }

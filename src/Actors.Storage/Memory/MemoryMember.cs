@@ -60,7 +60,7 @@ internal sealed class MemoryMember(MemoryTables tables, Lock gate, TimeProvider 
 
     public Task<DatabaseUsage?> MeasureAsync(CancellationToken cancellationToken) => Task.FromResult<DatabaseUsage?>(null);
 
-    public Exception Refuse(string message) => new InvalidOperationException(message);
+    public Exception Refuse(string message, bool isTransient = false) => new InvalidOperationException(message);
 
     private static NotSupportedException NeverPaused() => new("Only a restore pauses a store, and one in memory is never restored.");
 }

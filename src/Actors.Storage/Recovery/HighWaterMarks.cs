@@ -90,7 +90,8 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
     // The other members follow, as after every recovery of one.
     private async Task RecoverAsync(IStoreMember member, DatabaseReport report, HighWaterMark seen, CancellationToken cancellationToken)
     {
-        if (Epochs.ExplainClock(member.Place, report.Now, seen.Epoch, report.LastEventAt) is { } fault) throw member.Refuse(fault);
+        var fault = Epochs.ExplainClock(member.Place, report.Now, seen.Epoch, report.LastEventAt);
+        if (fault is not null) throw member.Refuse(fault, isTransient: true);
         await member.RecoverAsync(Epochs.At(report.Now), hold: null, cancellationToken).ConfigureAwait(false);
         LogOlder(member.Place);
     }

@@ -56,7 +56,9 @@ internal interface IStoreMember
     Task<DatabaseUsage?> MeasureAsync(CancellationToken cancellationToken);
 
     /// <summary>Creates the exception that hosts show without a stack trace. This assembly does not know its type.</summary>
-    Exception Refuse(string message);
+    /// <param name="message">What is wrong, and what to do.</param>
+    /// <param name="isTransient">Whether a later start may succeed.</param>
+    Exception Refuse(string message, bool isTransient = false);
 }
 
 /// <summary>What only a database on a server has.</summary>

@@ -139,7 +139,7 @@ internal sealed partial class StoreRecovery(
         foreach (var (member, report) in answers)
         {
             var fault = Epochs.ExplainClock(member.Place, report.Now, report.Epoch.Number, report.LastEventAt);
-            if (fault is not null) throw member.Refuse(fault);
+            if (fault is not null) throw member.Refuse(fault, isTransient: true);
             epoch = Math.Max(epoch, Epochs.At(report.Now));
         }
 

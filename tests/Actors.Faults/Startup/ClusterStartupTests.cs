@@ -61,7 +61,7 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         settings["ConnectionStrings:actors-postgres"] = empty;
         await using var joining = NodeProcess.Silo(settings);
         joining.Launch();
-        Assert.Equal(2, await joining.EndAsync(Cancel));
+        Assert.Equal(3, await joining.EndAsync(Cancel));
         Assert.Contains($"'{empty.Split("Database=")[1]}', is not the database of this cluster", joining.Output, StringComparison.Ordinal);
         Assert.Equal(7, (await running.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/get", new { })).Number("value"));
     }
@@ -126,7 +126,10 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         servers.Redis!.Kill();
         try
         {
-            Assert.Contains($"Redis at {servers.Redis.ConnectionString} cannot be reached (waited 1 s", await RefusedAsync(settings), StringComparison.Ordinal);
+            Assert.Contains(
+                $"Redis at {servers.Redis.ConnectionString} cannot be reached (waited 1 s",
+                await RefusedAsync(settings, exitCode: 3),
+                StringComparison.Ordinal);
 
             settings["Actors:Clustering:StartTimeout"] = "00:01:00";
             await using var silo = NodeProcess.Silo(settings);
@@ -148,14 +151,20 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
         var (port, gateway) = (LoopbackPorts.Next(), LoopbackPorts.Next());
         var settings = await servers.ClusterAsync(("Actors:Silo:Port", $"{port}"), ("Actors:Silo:GatewayPort", $"{gateway}"));
         await using var first = await NodeProcess.StartSiloAsync(settings, Cancel);
-        var said = await RefusedAsync(settings);
+        var said = await RefusedAsync(settings, exitCode: 3);
         Assert.Contains($"Another process already listens at 127.0.0.1:{port}", said, StringComparison.Ordinal);
         Assert.Contains("Actors__Silo__Port", said, StringComparison.Ordinal);
-        Assert.Contains("Actors__Silo__GatewayPort", await RefusedAsync(With(settings, ("Actors:Silo:Port", $"{LoopbackPorts.Next()}"))), StringComparison.Ordinal);
+        Assert.Contains(
+            "Actors__Silo__GatewayPort",
+            await RefusedAsync(With(settings, ("Actors:Silo:Port", $"{LoopbackPorts.Next()}")), exitCode: 3),
+            StringComparison.Ordinal);
 
         // As of another machine that was given the same address: its own port is free.
         var other = With(settings, ("Actors:Silo:ListenAddress", "127.0.0.2"));
-        Assert.Contains($"Another silo of this cluster already uses 127.0.0.1:{port}", await RefusedAsync(other), StringComparison.Ordinal);
+        Assert.Contains(
+            $"Another silo of this cluster already uses 127.0.0.1:{port}",
+            await RefusedAsync(other, exitCode: 3),
+            StringComparison.Ordinal);
 
         await first.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/add", new { amount = 1 });
         first.Kill();
@@ -192,7 +201,7 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
     public async Task An_address_of_no_interface_here_is_told()
     {
         var settings = await servers.ClusterAsync(("Actors:Silo:Address", "192.0.2.1"), ("Actors:Silo:AllowPlain", "true"));
-        Assert.Contains("The silo cannot listen at 192.0.2.1", await RefusedAsync(settings), StringComparison.Ordinal);
+        Assert.Contains("The silo cannot listen at 192.0.2.1", await RefusedAsync(settings, exitCode: 3), StringComparison.Ordinal);
     }
 
     [Fact(Timeout = 180_000)]

@@ -16,7 +16,7 @@ public sealed class DiskTests
         await using var disk = await SmallDisk.InMemoryAsync(megabytes: 6);
         var settings = new Dictionary<string, string> { ["Actors:Data"] = Path.Combine(disk.Folder, "data") };
         disk.Fill();
-        Assert.Contains("database or disk is full", await RefusedAsync(settings), StringComparison.Ordinal);
+        Assert.Contains("database or disk is full", await RefusedAsync(settings, exitCode: 3), StringComparison.Ordinal);
         disk.Free();
 
         await using var node = await NodeProcess.StartSiloAsync(settings, Cancel);

@@ -18,7 +18,7 @@ public sealed class OlderReleaseTests(StartupServers servers) : IClassFixture<St
         await using var silo = NodeProcess.Silo(settings);
         silo.Launch();
 
-        Assert.Equal(2, await silo.EndAsync(Cancel));
+        Assert.Equal(3, await silo.EndAsync(Cancel));
         Assert.Contains(TooOld, silo.Output, StringComparison.Ordinal);
         Assert.Contains("Stop all older silos", silo.Output, StringComparison.Ordinal);
         Assert.Equal(2, await AddAsync(old));

@@ -52,7 +52,7 @@ public sealed class PostgresStartupTests(StartupServers servers) : IClassFixture
             await replica.BecomeReplicaAsync(Cancel);
             var settings = await servers.EmbeddedAsync(("ConnectionStrings:actors-postgres", replica.ConnectionString), ("Actors:Storage:AllowUnsafe", "true"));
             settings["Actors:Storage:StartTimeout"] = "1s";
-            Assert.Contains("is a replica", await RefusedAsync(settings), StringComparison.Ordinal);
+            Assert.Contains("is a replica", await RefusedAsync(settings, exitCode: 3), StringComparison.Ordinal);
         }
     }
 
@@ -97,7 +97,10 @@ public sealed class PostgresStartupTests(StartupServers servers) : IClassFixture
         servers.Postgres!.Kill();
         try
         {
-            Assert.Contains($"PostgreSQL at 127.0.0.1:{servers.Postgres.Port}", await RefusedAsync(settings), StringComparison.Ordinal);
+            Assert.Contains(
+                $"PostgreSQL at 127.0.0.1:{servers.Postgres.Port}",
+                await RefusedAsync(settings, exitCode: 3),
+                StringComparison.Ordinal);
 
             settings["Actors:Storage:StartTimeout"] = "00:01:00";
             await using var silo = NodeProcess.Silo(settings);

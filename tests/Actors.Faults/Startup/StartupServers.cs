@@ -54,18 +54,18 @@ public sealed class StartupServers : IAsyncLifetime
         await redis.GetDatabase().ExecuteAsync(command, arguments);
     }
 
-    /// <summary>Runs a silo that must refuse to start: exit code 2, and one plain line a fault. Returns what it said.</summary>
-    internal static async Task<string> RefusedAsync(IReadOnlyDictionary<string, string> settings)
+    /// <summary>Runs a silo that must refuse to start: an exit code, and one plain line a fault. Returns what it said.</summary>
+    internal static async Task<string> RefusedAsync(IReadOnlyDictionary<string, string> settings, int exitCode = 2)
     {
         await using var silo = NodeProcess.Silo(settings);
-        return await RefusedAsync(silo);
+        return await RefusedAsync(silo, exitCode);
     }
 
-    internal static async Task<string> RefusedAsync(NodeProcess node)
+    internal static async Task<string> RefusedAsync(NodeProcess node, int exitCode = 2)
     {
         node.Launch();
         var code = await node.EndAsync(Cancel);
-        Assert.True(code == 2, $"ended with {code}:\n{node.Output}");
+        Assert.True(code == exitCode, $"ended with {code}:\n{node.Output}");
         Assert.DoesNotContain("   at ", node.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("Exception", node.Output, StringComparison.Ordinal);
         return node.Output;

@@ -18,7 +18,7 @@ public sealed class FailedStartTests
         var builder = WebApplication.CreateBuilder([$"--Actors:Http:Urls=http://{other.LocalEndpoint}"]);
         builder.Logging.ClearProviders().AddProvider(logs);
         builder.AddActorsServer(actors => actors.UseMemory());
-        Assert.Equal(ActorsApplication.CannotStart, await builder.RunActorsAsync());
+        Assert.Equal(3, await builder.RunActorsAsync());
         Assert.All(logs.Collector.GetSnapshot(), log => Assert.True(log.Level < LogLevel.Warning, $"{log.Category}: {log.Message}"));
     }
 }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
 
@@ -33,7 +34,8 @@ internal sealed class SingleDatabase(DbContextSource source) : OutboxDatabase
             throw new ActorsSetupException(
                 $"The outbox has to create a {name} outside of any request, but that has failed: {exception.Message} If the context "
                 + $"needs a tenant, call AddActorsOutbox<{name}>(outbox => outbox.UseTenants<YourTenants>()).",
-                exception);
+                exception)
+            { IsTransient = exception is DbException };
         }
     }
 }
