@@ -23,6 +23,9 @@ public static class SuiteHosts
     {
         ActorsTestHost.SuiteServices = AddServices;
 
+        // In the SDK's image, each node with a file would warn that it has no volume.
+        Environment.SetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER", null);
+
         // No other node is about to join, so subscribers need not wait for it.
         ActorsTestHost.SuiteSettings["Actors:Leaders:Partitions:RebalanceDelay"] = "00:00:00";
 

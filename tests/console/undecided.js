@@ -59,6 +59,15 @@ test('A restored saga shows its trace and its grain, and can go on or compensate
   assert.deepEqual(await act(page, 'Compensate'), { reason: 'Checked.' });
 });
 
+test('The overview warns of a data folder without a volume', async t => {
+  const { body: store } = await call('GET', '/v1/store');
+  const before = page => respond(page, 'store', 200, { ...store, setup: { ...store.setup, lacksVolume: true } });
+
+  const page = await open(t, '/', { before });
+
+  await sees(page, '.problems a[href*="cluster"]:has-text("volume")', /not on a persistent volume.*UsePostgres/s);
+});
+
 test('The overview shows sagas without their steps, and those that have guessed', async t => {
   const { body: overview } = await call('GET', '/v1/overview');
   const strandedSagas = [{ definition: 'approval', version: 1, remedy: 'Deploy it.', count: 100, hasMore: true, id: 'a-1' }];

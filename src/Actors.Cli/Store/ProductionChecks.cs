@@ -20,6 +20,7 @@ internal static class ProductionChecks
         var silos = setup["silos"]!.AsArray().OfType<JsonNode>().ToList();
         var databases = store["databases"]!.AsArray().OfType<JsonNode>().ToList();
 
+        if (ExamineVolume(setup) is { } volume) yield return volume;
         if (ExamineCluster(setup, silos.Count) is { } cluster) yield return cluster;
         if (ExamineDefaults(silos) is { } defaults) yield return defaults;
         if (IsInMemory(setup)) yield break;
@@ -40,6 +41,14 @@ internal static class ProductionChecks
     }
 
     private static bool IsInMemory(JsonNode setup) => $"{setup["storage"]}" == "memory";
+
+    private static Finding? ExamineVolume(JsonNode setup)
+    {
+        if (setup["lacksVolume"]?.GetValue<bool>() is not true) return null;
+        return Warning(
+            "The data folder is not on a persistent volume. All state is lost when the container is replaced.",
+            "Keep the state in your PostgreSQL with actors.UsePostgres(connectionString), or mount a named volume at the folder.");
+    }
 
     private static Finding? ExamineCluster(JsonNode setup, int activeSilos)
     {

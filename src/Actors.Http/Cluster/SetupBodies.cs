@@ -4,10 +4,11 @@ namespace Actors.Cluster;
 /// <param name="Storage">'postgres', 'sqlite', 'memory', or 'custom' for an application's own driver.</param>
 /// <param name="HasMembershipTable">Whether the silos share a membership table. False for a single node.</param>
 /// <param name="Silos">The active silos.</param>
-internal sealed record SetupBody(string Storage, bool HasMembershipTable, IReadOnlyList<SiloSetupBody> Silos)
+/// <param name="LacksVolume">Whether the store is a file in a container, and not on a persistent volume.</param>
+internal sealed record SetupBody(string Storage, bool HasMembershipTable, IReadOnlyList<SiloSetupBody> Silos, bool LacksVolume = false)
 {
     internal static SetupBody From(SetupDescription setup)
-        => new(setup.Storage, setup.HasMembershipTable, [.. setup.Silos.Select(SiloSetupBody.From)]);
+        => new(setup.Storage, setup.HasMembershipTable, [.. setup.Silos.Select(SiloSetupBody.From)], setup.LacksVolume);
 }
 
 /// <summary>The settings of a silo. They are null if it is of release 0.5.0 or earlier, or has only just joined.</summary>

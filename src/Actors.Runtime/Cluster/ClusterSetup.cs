@@ -33,7 +33,8 @@ internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMe
             .Where(member => member.Status == SiloStatus.Active)
             .Select(Describe)
             .OrderBy(silo => silo.Address, StringComparer.Ordinal);
-        return new SetupDescription(WireNames.Of(kind), HasMembershipTable(services), [.. silos]);
+        var lacksVolume = services.GetRequiredService<VolumeCheck>().LacksVolume;
+        return new SetupDescription(WireNames.Of(kind), HasMembershipTable(services), [.. silos], lacksVolume);
     }
 
     private SiloSetupDescription Describe(ClusterMember member)

@@ -54,6 +54,7 @@ internal static class KernelServices
         services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();
         services.AddGrainService<DatabaseProbe>().AddSingleton<LossCheck>();
         services.AddSingleton<StoreResumer>().AddSingleton<ClusterSetup>();
+        services.AddSingleton<VolumeCheck>().AddHostedService(provider => provider.GetRequiredService<VolumeCheck>());
     }
 
     private static void AddLifecycle(this IServiceCollection services)

@@ -13,6 +13,8 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock, 
 
     public StoreKind Kind => StoreKind.Sqlite;
 
+    public string FilePath => database.FilePath;
+
     public IDatabaseServer? Server => null;
 
     public IMetaTable Meta => field ??= new SqliteMetaTable(database);

@@ -11,6 +11,9 @@ internal interface IStoreMember
 
     StoreKind Kind { get; }
 
+    /// <summary>The full path of the database, if it is a file.</summary>
+    string? FilePath => null;
+
     /// <summary>Null unless it is on a server, which all silos of a cluster must share.</summary>
     IDatabaseServer? Server { get; }
 

@@ -42,6 +42,7 @@ import { Status } from './status.js';
  * @property {number | null} [backupAgeSeconds]
  * @property {Plan | null} [plan]
  * @property {string | null} [fault]
+ * @property {{ lacksVolume?: boolean } | null} [setup]
  */
 /** @typedef {{ title: string, detail: string, since?: string | null }} Finding */
 
@@ -53,6 +54,12 @@ const freeBytesMin = 256 * 1024 * 1024;
 const transactionAgeMax = 15 * 60;
 
 const pauseText = "Timers, schedules, sagas, deliveries and leases wait for 'actors store resume'. Its --dry-run lists what is due.";
+
+/** @type {Finding} */
+export const noVolume = {
+  title: 'The data folder is not on a persistent volume',
+  detail: 'All state is lost when the container is replaced. Keep it in your PostgreSQL with UsePostgres, or mount a named volume.',
+};
 
 const slotsInAll = 1024;
 
@@ -160,6 +167,7 @@ function Facts({ store }) {
     ${store.paused && html`<p><${Status} status="attention">The store is paused. ${pauseText}<//></p>`}
     ${!store.paused && store.holdSeconds > 0 && html`<p><${Status} status="waiting">${holdText(store)}<//></p>`}
     ${store.databases.flatMap(usageFindings).map(one => html`<p><${Status} status="attention">${one.title}. ${one.detail}<//></p>`)}
+    ${store.setup?.lacksVolume && html`<p><${Status} status="waiting">${noVolume.title}. ${noVolume.detail}<//></p>`}
     ${store.fault && html`<p><${Status} status="attention">${store.fault}<//></p>`}
     ${store.plan && html`<${PlanProgress} plan=${store.plan} />`}`;
 }

@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+using Actors.Cli.Store;
+using Actors.Testing;
+using Actors.Tests.Support;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
+
+namespace Actors.Tests.Hosting;
+
+[SecondTier]
+public sealed class ContainerWarningTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_data_folder_without_a_volume_is_a_warning_only_in_a_container(bool isInContainer)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only the mounts of Linux containers are checked.");
+
+        // A file system in memory is no volume on any machine.
+        var folder = Directory.CreateDirectory($"/dev/shm/actors-{Guid.NewGuid():N}");
+        var url = $"http://127.0.0.1:{LoopbackPorts.Next()}";
+        using var logs = new FakeLoggerProvider();
+        var builder = WebApplication.CreateBuilder(
+            [$"Actors:Http:Urls={url}", $"Actors:Data={folder.FullName}", $"DOTNET_RUNNING_IN_CONTAINER={isInContainer}"]);
+        builder.Logging.ClearProviders().AddProvider(logs);
+        builder.AddActorsServer();
+        JsonNode store;
+        try
+        {
+            await using var application = builder.Build();
+            application.MapActors();
+            await application.StartAsync(Cancel);
+            using var http = new HttpClient();
+            store = JsonNode.Parse(await http.GetStringAsync(new Uri($"{url}/v1/store"), Cancel))!;
+            await application.StopAsync(Cancel);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+
+        var warnings = logs.Collector.GetSnapshot().Where(log => log.Level == LogLevel.Warning).Select(log => log.Message);
+        var advice = ProductionChecks.Examine(store).Where(finding => finding.IsWarning).Select(finding => $"{finding.Advice}");
+        Assert.Equal(isInContainer, warnings.Where(NamesRemedies).Any(warning => warning.Contains(folder.Name, StringComparison.Ordinal)));
+        Assert.Equal(isInContainer, advice.Any(NamesRemedies));
+    }
+
+    private static bool NamesRemedies(string text)
+        => text.Contains("UsePostgres", StringComparison.Ordinal) && text.Contains("volume", StringComparison.Ordinal);
+}
