@@ -67,6 +67,13 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     /// <summary>Stays false if a user's store keeps the records elsewhere. The probe of a wrapper, or the first read, sets it.</summary>
     internal bool IsInUse => _isInUse.Value;
 
+    /// <summary>Whether another single node does the background work of this store. Requests are served all the same.</summary>
+    internal bool StandsBy
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     internal SlotMap Map => _router.Map;
 
     internal StoreGrowth Growth { get; }

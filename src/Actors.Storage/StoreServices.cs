@@ -5,8 +5,11 @@ namespace Actors.Storage;
 /// <summary>The runtime's view of a part of the host's <see cref="IRecordStore"/>, which documents the members that it has too.</summary>
 internal abstract class StoreService(IRecordStore store, RecordStore wrapped)
 {
-    /// <summary>Whether nothing may act by itself, until an operator resumes the store.</summary>
-    internal bool IsPaused => Ours.HoldLeft(epoch: 0) == StoreRecovery.Endless;
+    /// <summary>Whether nothing may act by itself in this process.</summary>
+    internal bool IsPaused => AwaitsResume || Ours.StandsBy;
+
+    /// <summary>Whether the whole store is paused until an operator resumes it.</summary>
+    internal bool AwaitsResume => Ours.HoldLeft(epoch: 0) == StoreRecovery.Endless;
 
     protected IRecordStore Store => store;
 

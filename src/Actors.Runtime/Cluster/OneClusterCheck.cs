@@ -45,13 +45,22 @@ internal sealed partial class OneClusterCheck(
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         var started = Time.GetTimestamp();
-        for (var attempt = 0; await MarkAsync(cancellationToken) is { } fault; attempt++)
+        var sight = await MarkAsync(cancellationToken);
+        for (var attempt = 0; sight is Sight.OtherCluster(var fault); attempt++)
         {
             // Otherwise this silo would keep out those of the running cluster, or one that starts at the same time.
             await RemoveAsync();
             if (Time.GetElapsedTime(started) >= WaitMax) throw Refuse(fault);
             if (attempt == 0) LogWaiting(Logger, fault, WaitMax);
-            await Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(100, 1000)), Time, cancellationToken);
+            await PauseAsync(cancellationToken);
+            sight = await MarkAsync(cancellationToken);
+        }
+
+        if (sight is Sight.OtherNode(var place))
+        {
+            store.StandsBy = true;
+            LogStandingBy(Logger, place);
+            await RemoveAsync();
         }
 
         await base.StartAsync(CancellationToken.None);
@@ -64,37 +73,59 @@ internal sealed partial class OneClusterCheck(
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
-        => RepeatAsync(RenewAsync, Period, stoppingToken, waitsFirst: true);
+        => RepeatAsync(RenewAsync, Period, stoppingToken, waitsFirst: !store.StandsBy);
 
     private async Task RenewAsync(CancellationToken stopping)
     {
-        // Neither cluster can know that it is the wrong one, so none stops.
-        if (await MarkAsync(stopping) is { } fault) LogTwoClusters(Logger, fault);
+        if (store.StandsBy) await StandByAsync(stopping);
+
+        // Neither cluster can know that it is the wrong one, so none stops. A node that stands by also sets its mark for a moment.
+        if (await MarkAsync(stopping) is Sight.OtherCluster(var fault)) LogTwoClusters(Logger, fault);
     }
 
-    /// <summary>Marks the members of the store. Returns why this silo must not use it, or null.</summary>
-    private async Task<string?> MarkAsync(CancellationToken cancellationToken)
+    /// <summary>Keeps no mark meanwhile, so that two nodes never wait for each other.</summary>
+    private async Task StandByAsync(CancellationToken stopping)
+    {
+        do
+        {
+            await RemoveAsync();
+            await PauseAsync(stopping);
+        }
+        while (await MarkAsync(stopping) is not Sight.Alone);
+
+        store.StandsBy = false;
+        LogTookOver(Logger);
+    }
+
+    private Task PauseAsync(CancellationToken cancellationToken)
+        => Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(100, 1000)), Time, cancellationToken);
+
+    /// <summary>Marks the members of the store, and returns who else uses it.</summary>
+    private async Task<Sight> MarkAsync(CancellationToken cancellationToken)
     {
         var members = store.Map.Members;
-        var faults = await Task.WhenAll(_databases.Select(MarkOneAsync));
-        return faults.FirstOrDefault(fault => fault is not null);
+        var sights = await Task.WhenAll(_databases.Select(MarkOneAsync));
+        return sights.FirstOrDefault(sight => sight is Sight.OtherCluster)
+            ?? sights.FirstOrDefault(sight => sight is Sight.OtherNode)
+            ?? sights.FirstOrDefault(sight => sight is Sight.Alone)
+            ?? new Sight.Unknown();
 
-        async Task<string?> MarkOneAsync(ISiloMarks? database, int position)
+        async Task<Sight> MarkOneAsync(ISiloMarks? database, int position)
         {
-            if (database is null) return null;
+            if (database is null) return new Sight.Unknown();
             if (!members.Contains(position))
             {
                 // A removed database can become a part of another store.
                 await database.RemoveAsync();
-                return null;
+                return new Sight.Unknown();
             }
 
-            var marks = await KeepAsync(database, cancellationToken);
+            if (await KeepAsync(database, cancellationToken) is not { } marks) return new Sight.Unknown();
             return await JudgeAsync(database, marks, cancellationToken);
         }
     }
 
-    private async Task<IReadOnlyList<string>> KeepAsync(ISiloMarks database, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>?> KeepAsync(ISiloMarks database, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(AnswerMax);
@@ -106,26 +137,27 @@ internal sealed partial class OneClusterCheck(
         {
             // A silo also starts without one of its databases. The next round tries again.
             OnFailed(exception);
-            return [];
+            return null;
         }
     }
 
-    private async Task<string?> JudgeAsync(ISiloMarks database, IReadOnlyList<string> marks, CancellationToken cancellationToken)
+    private async Task<Sight> JudgeAsync(ISiloMarks database, IReadOnlyList<string> marks, CancellationToken cancellationToken)
     {
-        if (marks.Count == 0) return null;
+        if (marks.Count == 0) return new Sight.Alone();
 
         // Read after the marks: a silo is in its table before it sets one.
         var table = await services.GetRequiredService<IMembershipTable>().ReadAllAsync(cancellationToken);
         var known = table.Members.Select(member => NameOf(member.Item1.SiloAddress, IsSingleNode));
         var strangers = marks.Where(IsMark).Except(known).Order(StringComparer.Ordinal).ToList();
-        if (strangers.Count == 0) return null;
+        if (strangers.Count == 0) return new Sight.Alone();
 
         var addresses = string.Join(", ", strangers.Select(mark => mark.Split(' ')[^1]));
         var fault = $"{database.Place} is used by another cluster: its silos at {addresses} are not in this silo's membership table.";
         var areSingleNodes = IsSingleNode && strangers.TrueForAll(mark => mark.StartsWith(NodePrefix, StringComparison.Ordinal));
-        if (!areSingleNodes && !database.AllowsOtherCluster) return fault;
+        if (areSingleNodes) return new Sight.OtherNode(database.Place);
+        if (!database.AllowsOtherCluster) return new Sight.OtherCluster(fault);
         LogAllowed(Logger, fault);
-        return null;
+        return new Sight.Alone();
     }
 
     private async Task RemoveAsync()
@@ -158,4 +190,27 @@ internal sealed partial class OneClusterCheck(
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Fault} Stop the silos that have the wrong table or cluster id.")]
     private static partial void LogTwoClusters(ILogger logger, string fault);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Place} is used by another single node. This one serves requests, but runs no jobs, sagas, timers or schedules until "
+            + "that one has stopped. To run several instances, set Actors:Clustering:Provider to Postgres.")]
+    private static partial void LogStandingBy(ILogger logger, string place);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The other single node has stopped. This one now runs the background work.")]
+    private static partial void LogTookOver(ILogger logger);
+
+    /// <summary>Who else uses the store.</summary>
+    private abstract record Sight
+    {
+        /// <summary>Nobody, or only a cluster that the operator has allowed.</summary>
+        internal sealed record Alone : Sight;
+
+        /// <summary>No database has answered.</summary>
+        internal sealed record Unknown : Sight;
+
+        internal sealed record OtherNode(string Place) : Sight;
+
+        internal sealed record OtherCluster(string Fault) : Sight;
+    }
 }

@@ -22,7 +22,7 @@ internal sealed class StoreGauges(StoreAdministration store, StoreRecords record
 
     internal IEnumerable<double> Obstacles() => Read(last => last.Status.Plan?.Obstacle is null ? 0 : 1);
 
-    internal IEnumerable<double> Paused() => [records.IsPaused ? 1 : 0];
+    internal IEnumerable<double> Paused() => [records.AwaitsResume ? 1 : 0];
 
     internal IEnumerable<Measurement<double>> Unwritable() => ReadEach(usage => usage.WriteFault is null ? 0 : 1);
 

@@ -6,7 +6,7 @@ namespace Actors.Pausing;
 
 internal sealed class SiloPause(IServiceProvider services) : IStorePause
 {
-    public bool IsPaused => Store.IsPaused;
+    public bool IsPaused => Store.AwaitsResume;
 
     // Not in the constructor: the outbox is created early, and a user's store may need Orleans.
     private StoreRecords Store => field ??= services.GetRequiredService<StoreRecords>();

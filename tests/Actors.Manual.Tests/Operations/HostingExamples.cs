@@ -1,6 +1,7 @@
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -25,6 +26,19 @@ public sealed class HostingExamples : IDisposable
         builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgres(postgres).UseRedisClustering(redis));    // a cluster
 
         await AssertGrantsLockAsync(builder);
+    }
+
+    [Fact]
+    public async Task A_single_node_keeps_its_state_in_the_database_of_its_application()
+    {
+        await using var database = await StartPostgresAsync();
+        var builder = Applications.CreateBuilder();
+        builder.Configuration["ConnectionStrings:app"] = database.ConnectionString;
+
+        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgres(builder.Configuration.GetConnectionString("app")!));
+
+        await AssertGrantsLockAsync(builder);
+        Assert.NotEqual("0", await database.ScalarAsync("postgres", "select count(*) from actors.slot_floor", Cancel));
     }
 
     [Fact]

@@ -84,7 +84,8 @@ public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
 
         WebApplication[] later = [await StartAsync(table: null), await StartAsync(_store, allowsOther: true)];
 
-        Assert.All(later, silo => Assert.True(HasLogged(silo, "until one of the two has stopped")));
+        Assert.True(HasLogged(later[0], "until that one has stopped"));
+        Assert.True(HasLogged(later[1], "until one of the two has stopped"));
     }
 
     [Fact]
