@@ -45,7 +45,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _receipts = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
         _feed = new StoreFeed(databases, _drivers, _queries, _router, _cipher, time);
-        _members = new StoreMembers(_drivers, _router, options, time, logger);
+        _members = new StoreMembers(_drivers, _router, new ClearTextGuard(_cipher, logger), options, time, logger);
         _commits = [.. databases.Select(NewQueue)];
         Growth = new StoreGrowth(_drivers, _router, logger);
 
@@ -126,10 +126,9 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         _isInUse.Value = true;
         WrapperProbe.Report(FirstMember, write);
         WriteRules.Check(write);
+        var hasSecret = SecretCipher.HasSecret(write);
         write = _cipher.Encrypt(ReceiptMarks.Add(write));
-        if (_members.Leases.IsLong(write.LongestLease)) return CommitLongLeaseAsync(write);
-        var database = _router.Map.WriterOf(write.Key);
-        return database == SlotMap.None ? CommitLaterAsync(write) : _commits[database].CommitAsync(write);
+        return hasSecret ? CommitSecretAsync(write) : SendAsync(write);
     }
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
@@ -339,6 +338,20 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     {
         _feed.Tails[database].OnCommitted(writes);
         Marks.NoteCommit(database);
+    }
+
+    private Task<WriteResult> SendAsync(RecordWrite write)
+    {
+        if (_members.Leases.IsLong(write.LongestLease)) return CommitLongLeaseAsync(write);
+        var database = _router.Map.WriterOf(write.Key);
+        return database == SlotMap.None ? CommitLaterAsync(write) : _commits[database].CommitAsync(write);
+    }
+
+    private async Task<WriteResult> CommitSecretAsync(RecordWrite write)
+    {
+        var database = await _router.FindWriterAsync(write.Key).ConfigureAwait(false);
+        await _members.Secrets.AdmitAsync(_drivers[database].Member, write.Key).ConfigureAwait(false);
+        return await SendAsync(write).ConfigureAwait(false);
     }
 
     private async Task<WriteResult> CommitLongLeaseAsync(RecordWrite write)

@@ -16,6 +16,22 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     private readonly TextCipher _texts = new(keys);
     private int _hasLogged;
 
+    internal bool HasKeys => _texts.HasKeys;
+
+    /// <summary>Whether a text was read whose key this silo lacks.</summary>
+    internal bool HasMissedKey => Volatile.Read(ref _hasLogged) == 1;
+
+    /// <summary>Whether a write has a secret that a silo with a key would encrypt.</summary>
+    internal static bool HasSecret(RecordWrite write)
+    {
+        if (!StoredKind.Of(write.Key.Kind).IsEncrypted) return false;
+        return IsPlainSecret(write.State)
+            || write.Events.Any(static one => IsPlainSecret(one.Data))
+            || write.Receipts.Any(static one => IsPlainSecret(one.Reply));
+
+        static bool IsPlainSecret(string text) => text.Contains(Mark, StringComparison.Ordinal) && !TextCipher.IsEncrypted(text);
+    }
+
     /// <summary>All receipts are encrypted, with the hash of their request, from which a short secret could be guessed.</summary>
     internal RecordWrite Encrypt(RecordWrite write) => !_texts.HasKeys || !StoredKind.Of(write.Key.Kind).IsEncrypted ? write : write with
     {

@@ -102,11 +102,17 @@ internal static class ProductionChecks
 
         // A silo with a new key of its own could not read what the others have encrypted.
         var othersHaveKeys = silos.Exists(silo => silo["hasSecretKeys"]?.GetValue<bool>() is true);
-        var advice = othersHaveKeys
-            ? "Set Actors:Storage:SecretKeys to the keys of the other silos."
-            : "Create a key with 'openssl rand -base64 32', and set Actors:Storage:SecretKeys:0 to it on every silo. "
-                + "Earlier records stay in clear text until they are written again.";
-        return Warning($"No key for secrets is set{where}. Values marked [Secret] are stored in clear text.", advice);
+        if (othersHaveKeys)
+        {
+            return Warning(
+                $"No key for secrets is set{where}. Requests that read or write a [Secret] fail there.",
+                "Set Actors:Storage:SecretKeys to the keys of the other silos.");
+        }
+
+        return Warning(
+            $"No key for secrets is set{where}. Values marked [Secret] are stored in clear text, or refused if the store has had a key.",
+            "Use the store's key if it has one. Otherwise create a key with 'openssl rand -base64 32'. Set Actors:Storage:SecretKeys:0 to "
+                + "it on every silo. Earlier records stay in clear text until they are written again.");
     }
 
     private static Finding? ExamineStandby(JsonNode database)

@@ -13,7 +13,7 @@ internal sealed class ImportSource : IDisposable
     private const int SharedSchema = 2;
 
     private static readonly string[] CopiedMeta =
-        ["id", "slots", "slot_hash", "feed_floor", MetaKeys.Epoch, MetaKeys.Hold, MetaKeys.Restored];
+        ["id", "slots", "slot_hash", "feed_floor", MetaKeys.Epoch, MetaKeys.Hold, MetaKeys.Restored, MetaKeys.Encrypted];
 
     private readonly FileStream _owner;
     private readonly SqliteSession _session;

@@ -21,6 +21,9 @@ internal static class MetaKeys
     /// <summary>Followed by the length of a long lease. The value is when one was last written. See <see cref="LongLeases"/>.</summary>
     internal const string LeaseMinutes = "lease_minutes_";
 
+    /// <summary>With any value, a silo with a key has used the database. See <see cref="ClearTextGuard"/>.</summary>
+    internal const string Encrypted = "encrypted";
+
     /// <summary>When the last complete backup was made, as RFC 3339 in UTC.</summary>
     internal const string BackupAt = "backup_at";
 

@@ -19,8 +19,14 @@ internal sealed partial class StoreMembers : IAsyncDisposable
     private string? _loggedUnmeasured;
 
     internal StoreMembers(
-        IReadOnlyList<IStoreDriver> databases, SlotRouter router, RecordStoreOptions options, TimeProvider time, ILogger logger)
+        IReadOnlyList<IStoreDriver> databases,
+        SlotRouter router,
+        ClearTextGuard secrets,
+        RecordStoreOptions options,
+        TimeProvider time,
+        ILogger logger)
     {
+        Secrets = secrets;
         _router = router;
         _logger = logger;
         _databases = databases;
@@ -36,6 +42,8 @@ internal sealed partial class StoreMembers : IAsyncDisposable
     }
 
     internal LongLeases Leases { get; }
+
+    internal ClearTextGuard Secrets { get; }
 
     internal HighWaterMarks Marks { get; }
 
@@ -55,9 +63,17 @@ internal sealed partial class StoreMembers : IAsyncDisposable
         var down = await _opening.OpenAsync(cancellationToken).ConfigureAwait(false);
         if (_members[0].Witness is { } witness) await Marks.StartAsync(witness, cancellationToken).ConfigureAwait(false);
         await Recovery.AdvanceAsync(cancellationToken).ConfigureAwait(false);
+
+        // A database that accepts no writes must not stop the start. The loop below repeats this, and logs a failure.
+        await Secrets.MarkAllAsync(_members, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var closing = _closing.Token;
         using var flow = ExecutionContext.SuppressFlow();
-        _watching ??= Task.Run(() => Task.WhenAll([WatchAsync(), MarkAsync(), .. down.Select(OpenLaterAsync)]), CancellationToken.None);
+        _watching ??= Task.Run(
+            () => Task.WhenAll([WatchAsync(), MarkAsync(), KeepEncryptedAsync(), .. down.Select(OpenLaterAsync)]), CancellationToken.None);
+
+        Task KeepEncryptedAsync() => Secrets.Encrypts
+            ? RepeatAsync(() => Secrets.MarkAllAsync(_members, closing), OpenPause, Secrets.LogUnmarked, untilDone: false)
+            : Task.CompletedTask;
 
         Task WatchAsync() => RepeatAsync(() => Recovery.AdvanceAsync(closing), StoreRecovery.Period, Recovery.LogFailed, untilDone: false);
 
