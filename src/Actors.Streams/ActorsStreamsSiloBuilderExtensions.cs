@@ -58,6 +58,7 @@ public static class ActorsStreamsSiloBuilderExtensions
             services.GetRequiredService<TimeProvider>(),
             services.GetRequiredService<ILogger<StreamQueue>>()));
         silo.Services.AddSingleton(new SubscriberName(SubscriptionPrefix + name));
+        SelectionRegistrar.Add(silo.Services, settings);
         silo.Services.AddSingleton<IHostedService>(services => ActivatorUtilities.CreateInstance<StreamService>(
             services, services.GetRequiredKeyedService<StreamSubscription>(name), services.GetRequiredKeyedService<StreamAdapter>(name)));
         return silo.AddPersistentStreams(name, (services, _) => services.GetRequiredKeyedService<StreamAdapter>(name), Configure);

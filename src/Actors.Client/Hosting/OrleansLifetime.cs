@@ -15,6 +15,7 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Phase _phase;
     private HostStart? _host;
+    private List<IJoinStep> _joinSteps = [];
     private Task? _start;
     private Task? _stop;
 
@@ -49,6 +50,9 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
     internal void OnHostStarting(CancellationToken cancellationToken)
     {
         List<IHostedService> hosted = [.. services.GetServices<IHostedService>()];
+
+        // Created now, because a step can note the moment of the host's start. A tool that builds the host registers nothing.
+        if (!BuildTool.IsRunning) _joinSteps = [.. services.GetServices<IJoinStep>()];
 
         // With only one, no other service of the application can be overtaken.
         var earlier = hosted.TakeWhile(service => service is not OrleansPlace).Count(IsOfApplication);
@@ -156,6 +160,7 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
         {
             foreach (var step in hosted.OfType<StartupStep>()) await step.RunOnceAsync(cancellationToken).ConfigureAwait(false);
             await Orleans!.StartAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var step in _joinSteps) await step.RunAsync(cancellationToken).ConfigureAwait(false);
             foreach (var service in hosted.OfType<IEarlyService>()) await service.StartAsync(cancellationToken).ConfigureAwait(false);
             Open();
             _decided.TrySetResult();

@@ -31,6 +31,14 @@ internal sealed partial class SelectionClaim(
         _hasClaimed = true;
     }
 
+    /// <summary>Creates the subscription, or gives it this build's events if it lacks some. It waits for no other build.</summary>
+    internal async Task AddEventsAsync(CancellationToken cancellationToken)
+    {
+        var current = (await FindAsync(cancellationToken).ConfigureAwait(false))?.Configuration;
+        var lacksEvents = current is null || (current.To is null && !current.Serves(settings.Configuration));
+        if (lacksEvents) await opener.OpenAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Restores this build's events, if a subscriber of release 0.2.0 has replaced them with fewer.</summary>
     internal async Task RenewAsync(CancellationToken cancellationToken)
     {

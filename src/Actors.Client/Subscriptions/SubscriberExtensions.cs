@@ -31,6 +31,7 @@ public static class SubscriberExtensions
         options.Check(name);
         var settings = options.ToSettings(name, inBatches: typeof(TSubscriber).IsAssignableTo(typeof(IBatchSubscriber)));
         services.AddSingleton(new SubscriberName(name));
+        SelectionRegistrar.Add(services, settings);
         return services.AddSingleton<IHostedService>(
             provider => new SubscriberService(settings, options, typeof(TSubscriber), HandleAsync, provider));
 

@@ -8,8 +8,10 @@ namespace Actors.Subscriptions;
 /// </summary>
 internal sealed class SubscriptionOpener(SubscriberSettings settings, ActorsClient actors, TimeProvider time)
 {
-    private readonly long _hostStarted = time.GetTimestamp();
     private volatile bool _hasExisted;
+
+    /// <summary>A timestamp of the host's clock.</summary>
+    internal long HostStarted { get; init; } = time.GetTimestamp();
 
     /// <summary>If the subscription is deleted after this, it begins again with the next event.</summary>
     internal void NoteExisting() => _hasExisted = true;
@@ -34,6 +36,6 @@ internal sealed class SubscriptionOpener(SubscriberSettings settings, ActorsClie
         var request = new ReadFeed { Limit = 1, AsksForTime = true };
         var reply = await actors.Events.ReadAsync(request, cancellationToken).ConfigureAwait(false);
         var now = reply.Now ?? time.GetUtcNow();
-        return now - time.GetElapsedTime(_hostStarted);
+        return now - time.GetElapsedTime(HostStarted);
     }
 }

@@ -25,6 +25,9 @@ internal sealed class OtherSilos(IServiceProvider services, ILocalSiloDetails lo
         return silos;
     }
 
+    /// <summary>Whether an active silo has answered with its metadata.</summary>
+    internal bool IsAnyActive() => Members().Any(member => member.Status == SiloStatus.Active && HasActors(member));
+
     /// <summary>Waits briefly for the metadata of all active silos, and then returns <see cref="ListReleases"/>.</summary>
     internal async Task<List<SiloRelease>> WaitForReleasesAsync(CancellationToken cancellationToken)
     {
@@ -37,6 +40,8 @@ internal sealed class OtherSilos(IServiceProvider services, ILocalSiloDetails lo
 
         return ListReleases();
     }
+
+    private bool HasActors(ClusterMember member) => SiloMetadataItems.ReleaseOf(MetadataOf(member)) is not null;
 
     private bool LacksMetadata(ClusterMember member) => member.Status == SiloStatus.Active && MetadataOf(member).IsEmpty;
 

@@ -68,6 +68,7 @@ internal static class KernelServices
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, RegistrationValidator>());
         services.AddHostedService<InstrumentsStartup>().AddHostedService<DefaultsAdvice>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, StartupTaskGate>();
+        if (!BuildTool.IsRunning) services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinSteps>();
         services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<SiloEnding>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
     }

@@ -1,0 +1,93 @@
+using System.Collections.Concurrent;
+using Actors.Subscriptions;
+using Actors.Testing;
+using Actors.Tests.Silos;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Actors.Tests.Subscriptions;
+
+/// <summary>A host registers what its subscribers select before it can cause an event.</summary>
+[SecondTier]
+public sealed class SubscriberDeploymentTests
+{
+    private readonly Handled _handled = new();
+
+    [Fact]
+    public async Task A_new_build_has_its_selections_stored_before_its_silo_becomes_active()
+    {
+        SiloCluster? running = null;
+        List<string?> stored = [];
+        await using var cluster = running = await SiloCluster.StartAsync(1, (build, actors) =>
+        {
+            actors.AddEntity<Note>().AddEntity<Copy>().Services.AddSingleton(_handled);
+            if (build == 0)
+            {
+                actors.Services.AddSubscriber<Recorder>("changed", options => options.On("entity/copy"));
+                return;
+            }
+
+            actors.Services.AddSubscriber<Recorder>("changed", options => options.On("entity/copy").On("entity/note"));
+            actors.Services.AddSubscriber<Recorder>("added", options => options.On("entity/note"));
+            actors.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(new BeforeActive(EmitAsync));
+        });
+        await Eventually.HoldsAsync(async () => await KindOfAsync("changed") is not null);
+
+        await cluster.AddAsync();
+
+        Assert.Equal(["entity", "entity/note"], stored);
+        await Eventually.HoldsAsync(() => _handled.Keys.Count(key => key == "first") >= 2);
+
+        async Task EmitAsync()
+        {
+            stored.AddRange([await KindOfAsync("changed"), await KindOfAsync("added")]);
+            await running!.Client.Entities.Get<Note>("first").ExecuteAsync(new Write(1));
+        }
+
+        async Task<string?> KindOfAsync(string name) => (await running!.Client.Subscriptions.DescribeAsync(name))?.Events.Kind;
+    }
+
+    [Fact]
+    public async Task A_single_node_has_created_its_subscription_before_its_first_service_starts()
+    {
+        var found = new TaskCompletionSource<SubscriptionDescription?>();
+
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Note>(), silo =>
+        {
+            silo.Services.AddSingleton(_handled);
+            silo.Services.AddHostedService(services => new Starting(
+                async () => found.SetResult(await services.GetRequiredService<ActorsClient>().Subscriptions.DescribeAsync("added"))));
+            silo.Services.AddSubscriber<Recorder>("added", options => options.On("entity/note"));
+        });
+
+        Assert.NotNull(await found.Task.WaitAsync(Eventually.DefaultTimeout, Cancel));
+    }
+
+    private sealed class Handled
+    {
+        internal ConcurrentQueue<string> Keys { get; } = [];
+    }
+
+    private sealed class Recorder(Handled handled) : ISubscriber
+    {
+        public Task HandleAsync(EventContext context, CancellationToken cancellationToken)
+        {
+            handled.Keys.Enqueue(context.Event.Key);
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class BeforeActive(Func<Task> run) : ILifecycleParticipant<ISiloLifecycle>
+    {
+        public void Participate(ISiloLifecycle lifecycle)
+            => lifecycle.Subscribe(nameof(BeforeActive), ServiceLifecycleStage.BecomeActive - 1, _ => run());
+    }
+
+    private sealed class Starting(Func<Task> run) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => run();
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
