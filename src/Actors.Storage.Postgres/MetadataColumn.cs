@@ -30,6 +30,9 @@ internal sealed partial class MetadataColumn(PostgresStorageOptions options, ILo
     /// <summary>The value in the row <c>e</c>. The second form is slow, but does not miss what another silo has begun to write.</summary>
     internal string Value => _isMissing ? "(to_jsonb(e) ->> 'metadata')" : "e.metadata";
 
+    // The server must give up before the driver does, which would close the connection.
+    private string VacuumWaitMax => PostgresSources.Milliseconds(options.CommandTimeout / 2);
+
     /// <summary>Makes one attempt, and further ones in the background. Call it before the database serves requests.</summary>
     internal async Task StartAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
@@ -84,9 +87,19 @@ internal sealed partial class MetadataColumn(PostgresStorageOptions options, ILo
         // Asked first, because only the owner may alter the table.
         if (await Sql.ScalarAsync(connection, Exists, cancellationToken).ConfigureAwait(false) is true) return;
 
-        // Writers queue behind a statement that waits for a lock, so it gives up before they do.
+        // Autovacuum yields only to a statement that has waited for deadlock_timeout. The first lock waits that long, and blocks no writer.
+        // Writers queue behind the second one, so it gives up before they do.
         var patience = PostgresSources.Milliseconds(options.LockTimeout / 2);
-        var add = $"do $$ begin set local lock_timeout = {patience}; {Add}; end $$";
+        var add =
+            $"""
+            do $$ begin
+                perform set_config('lock_timeout', least(setting::bigint + 1000, {VacuumWaitMax})::text, true)
+                from pg_settings where name = 'deadlock_timeout';
+                lock table actors.event in share update exclusive mode;
+                set local lock_timeout = {patience};
+                {Add};
+            end $$
+            """;
         await Sql.ScalarAsync(connection, add, cancellationToken).ConfigureAwait(false);
     }
 
@@ -102,7 +115,8 @@ internal sealed partial class MetadataColumn(PostgresStorageOptions options, ILo
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The column 'metadata' cannot be added to actors.event yet: {Fault}. Retrying. Meanwhile, events lose their traces, and "
-            + "events with a context are refused. A backup or a vacuum delays this. If a right is missing, start one silo as the owner.")]
+            + "events with a context are refused. A backup or a manual vacuum delays this. If a right is missing, start one silo as "
+            + "the owner.")]
     private partial void LogMissing(string fault);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The table actors.event has the column 'metadata'.")]

@@ -49,7 +49,7 @@ internal sealed record StoreBody(
 /// <param name="Sizes">What it keeps; null if it could not be measured.</param>
 /// <param name="FreeBytes">The room on the disk of a SQLite file; else null.</param>
 /// <param name="OldestTransactionSeconds">The age of the oldest open transaction in PostgreSQL; else null.</param>
-/// <param name="LacksStandby">Whether synchronous_standby_names is empty. False on Neon; null if unknown or not PostgreSQL.</param>
+/// <param name="LacksStandby">Whether synchronous_standby_names is empty. False on Neon and Aurora; null if unknown.</param>
 internal sealed record DatabaseBody(
     string Id,
     string Role,

@@ -27,9 +27,12 @@ internal sealed class PostgresUsage(PostgresSources sources, GuardedSource reads
         union all select gid, prepared, now() from pg_prepared_xacts
         """;
 
-    // Neon needs no standby, because a commit waits for a majority of its log servers.
+    // Neon and Aurora need no standby, because a commit waits for a majority of their storage servers.
     private const string LacksStandby =
-        $"select current_setting('synchronous_standby_names') = '' and {PostgresServerState.NeonBranchSql} is null";
+        $"""
+        select current_setting('synchronous_standby_names') = ''
+            and {PostgresServerState.NeonBranchSql} is null and to_regprocedure('aurora_version()') is null
+        """;
 
     private readonly WriteFailures _failures = new(time);
 

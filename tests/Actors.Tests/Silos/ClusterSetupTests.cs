@@ -65,6 +65,18 @@ public sealed class ClusterSetupTests(ClusterSetupTests.Node node) : IClassFixtu
         await Eventually.HoldsAsync(async () => await LacksStandbyAsync(plain) is false);
     }
 
+    [Fact]
+    [SecondTier]
+    public async Task Aurora_never_lacks_a_standby()
+    {
+        await using var server = await ServerCopies.StartAsync();
+        await server.ExecuteAsync("create function aurora_version() returns text return '16.4.0'", Cancel);
+
+        await using var onAurora = await OnPostgresAsync(server.ConnectionString);
+
+        Assert.False(await LacksStandbyAsync(onAurora));
+    }
+
     private static async Task<bool?> LacksStandbyAsync(OpenStore silo)
     {
         // A busy machine can miss the deadline of one measurement.

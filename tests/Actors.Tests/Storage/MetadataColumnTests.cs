@@ -74,6 +74,38 @@ public sealed class MetadataColumnTests(SharedPostgres postgres)
         Assert.Equal([null, OfTenant.Metadata], await MetadataAsync(limited, count: 2));
     }
 
+    [Fact]
+    public async Task Autovacuum_yields_to_the_column()
+    {
+        await using var server = await ServerCopies.StartAsync();
+        var options = new PostgresStorageOptions { ConnectionString = server.ConnectionString };
+        await using (var earlier = await OpenAsync(new PostgresDatabase(options))) await earlier.CommitAsync(Write("a", Traced));
+        await StartEndlessAutovacuumAsync(server);
+        var database = new PostgresDatabase(options);
+
+        await using var store = await OpenAsync(database);
+
+        await Eventually.HoldsAsync(() => database.KeepsEventMetadata);
+    }
+
+    /// <summary>Leaves the table without the column, and with a vacuum that sleeps after each of its thousands of pages.</summary>
+    private static async Task StartEndlessAutovacuumAsync(PostgresServer server)
+    {
+        const string bloat =
+            """
+            alter table actors.event drop column metadata;
+            alter table actors.event add column filler text default repeat('x', 1500);
+            alter table actors.event set (autovacuum_vacuum_cost_delay = 100, autovacuum_vacuum_cost_limit = 1,
+                autovacuum_vacuum_threshold = 0, autovacuum_vacuum_scale_factor = 0);
+            do $$ begin for i in 1..10000 loop update actors.event set filler = filler; end loop; end $$
+            """;
+        const string isVacuumed = "select count(*) from pg_stat_progress_vacuum where relid = 'actors.event'::regclass";
+        await server.ExecuteAsync(bloat, Cancel);
+        await server.ExecuteAsync("alter system set autovacuum_naptime = 1", Cancel);
+        await server.ExecuteAsync("select pg_reload_conf()", Cancel);
+        await Eventually.HoldsAsync(async () => await server.ScalarAsync("postgres", isVacuumed, Cancel) == "1");
+    }
+
     private static RecordWrite Write(string key, NewEvent only)
         => new() { Key = RecordKey.Create(Kind, key), Action = WriteAction.Insert, ExpectedVersion = 0, Events = [only] };
 
