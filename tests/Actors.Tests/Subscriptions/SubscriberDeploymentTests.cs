@@ -5,6 +5,8 @@ using Actors.Tests.Silos;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
 
 namespace Actors.Tests.Subscriptions;
 
@@ -62,6 +64,19 @@ public sealed class SubscriberDeploymentTests
         });
 
         Assert.NotNull(await found.Task.WaitAsync(Eventually.DefaultTimeout, Cancel));
+    }
+
+    [Fact]
+    public async Task A_host_that_cannot_register_a_selection_warns_and_starts()
+    {
+        using var logs = new FakeLoggerProvider();
+
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Note>(), silo => silo
+            .ConfigureLogging(logging => logging.AddProvider(logs))
+            .Services.AddSubscriber<Recorder>("refused", options => options.On("unknown")));
+
+        var warnings = logs.Collector.GetSnapshot().Where(log => log.Level == LogLevel.Warning).Select(log => log.Message);
+        Assert.Contains(warnings, warning => warning.Contains("'refused' could not be registered", StringComparison.Ordinal));
     }
 
     private sealed class Handled
