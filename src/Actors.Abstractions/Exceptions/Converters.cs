@@ -8,7 +8,9 @@ namespace Actors.Exceptions;
 [RegisterConverter, RegisterSerializer]
 internal sealed class ActorsSetupConverter(IServiceProvider services) : ExceptionConverter<ActorsSetupException>(services)
 {
-    protected override ActorsSetupException Create(ExceptionSurrogate sent) => new(sent.Message);
+    protected override ExceptionSurrogate Describe(ActorsSetupException exception) => new() { IsTransient = exception.IsTransient };
+
+    protected override ActorsSetupException Create(ExceptionSurrogate sent) => new(sent.Message) { IsTransient = sent.IsTransient };
 }
 
 [RegisterConverter, RegisterSerializer]

@@ -65,4 +65,7 @@ internal struct ExceptionSurrogate
 
     [Id(17)]
     public bool IsMissing { get; set; }
+
+    [Id(18)]
+    public bool IsTransient { get; set; }
 }

@@ -24,7 +24,8 @@ public interface ISubscriber
     /// </summary>
     /// <param name="context">The event.</param>
     /// <param name="cancellationToken">
-    /// Cancelled after <see cref="SubscriberOptions.Timeout"/>, and when another process may handle the event.
+    /// Cancelled after <see cref="SubscriberOptions.Timeout"/>, when another process may handle the event, and when this process stops and
+    /// can wait no longer.
     /// </param>
     Task HandleAsync(EventContext context, CancellationToken cancellationToken);
 }

@@ -41,6 +41,8 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
 
     public StoreKind Kind => StoreKind.Postgres;
 
+    public string? FilePath => null;
+
     public IDatabaseServer Server => this;
 
     public IMetaTable Meta => field ??= new PostgresMetaTable(Reads);

@@ -7,6 +7,8 @@ internal sealed class PlainMember : IStoreMember
 
     public StoreKind Kind => StoreKind.Custom;
 
+    public string? FilePath => null;
+
     public IDatabaseServer? Server => null;
 
     public IMetaTable? Meta => null;

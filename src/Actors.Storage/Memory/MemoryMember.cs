@@ -9,6 +9,8 @@ internal sealed class MemoryMember(MemoryTables tables, Lock gate, TimeProvider 
 
     public StoreKind Kind => StoreKind.Memory;
 
+    public string? FilePath => null;
+
     public IDatabaseServer? Server => null;
 
     public IMetaTable? Meta => null;

@@ -12,7 +12,7 @@ internal interface IStoreMember
     StoreKind Kind { get; }
 
     /// <summary>The full path of the database, if it is a file.</summary>
-    string? FilePath => null;
+    string? FilePath { get; }
 
     /// <summary>Null unless it is on a server, which all silos of a cluster must share.</summary>
     IDatabaseServer? Server { get; }

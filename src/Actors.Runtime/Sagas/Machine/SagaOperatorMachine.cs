@@ -98,6 +98,7 @@ internal static class SagaOperatorMachine
     /// <summary>Whether the saga already compensates or was cancelled, so that a cancellation has nothing left to do.</summary>
     private static bool IsCancelled(SagaState saga)
     {
+        if (saga.Job is { Cancellation: not null } && saga.Phase().HasDriver()) return true;
         if (saga.Job is not null) return JobStates.StatusOf(saga) == JobStatus.Cancelled;
         if (!saga.IsFinal()) return saga.Direction == SagaDirection.Backward;
         return saga is { Status: SagaStatus.Compensated, Cause.Code: SagaErrorCodes.Cancelled };

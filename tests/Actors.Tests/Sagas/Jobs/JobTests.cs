@@ -158,6 +158,22 @@ public sealed class JobTests(JobHost host)
     }
 
     [Fact]
+    public async Task A_second_cancellation_of_a_running_job_changes_nothing()
+    {
+        var finish = new TaskCompletionSource();
+        var job = await host.EnqueueAsync(new Limited(NewId()), (_, _, _) => finish.Task);
+        await Eventually.HoldsAsync(() => host.Script.CallsOf(job.Id).Length == 1);
+
+        await job.CancelAsync("first", Cancel);
+        await job.CancelAsync("second", Cancel);
+        finish.SetCanceled(Cancel);
+
+        var ended = await StopAsync(job);
+        Assert.Equal(JobStatus.Cancelled, ended.Status);
+        Assert.Contains("first", ended.Error!.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_job_that_ignores_its_timeout_is_not_run_beside_itself_and_says_so()
     {
         var finish = new TaskCompletionSource();
