@@ -72,7 +72,9 @@ internal sealed class Sagas : Feature
             foreach (var ((account, hold), (_, release)) in order.Tokens("hold").Zip(order.Tokens("release")))
             {
                 var tokens = await World.TokensAsync(account);
-                var isHeld = saga.Direction == SagaDirection.Forward || tokens.Contains(hold);
+
+                // An operator can end a saga between two holds.
+                var isHeld = isCompleted || tokens.Contains(hold);
 
                 // An operator can end a saga between two undos.
                 var isUndone = saga.Status == SagaStatus.Compensated || (order.IsCancelled && tokens.Contains(release));
