@@ -17,8 +17,9 @@ FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled-extra
 WORKDIR /app
 COPY --from=build /home/app/publish .
 # The only folder that is written to, and only by an embedded node. The silos of a cluster keep their state in PostgreSQL.
-# Mount a named volume here. The image declares none, because each new container would get an empty one without a warning.
+# Mount a named volume here. Only Compose passes one without a name on to the next container.
 COPY --from=build --chown=1654:1654 /home/app/data /data
+VOLUME /data
 USER 1654
 # Clears the port of the base image, which would only cause a warning. Actors__Http__Urls sets the address of the API.
 ENV ASPNETCORE_HTTP_PORTS= \

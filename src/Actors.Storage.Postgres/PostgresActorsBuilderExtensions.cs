@@ -30,7 +30,9 @@ public static class PostgresActorsBuilderExtensions
     public static ActorsBuilder UsePostgres(this ActorsBuilder actors, string connectionString, Action<PostgresStorageOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(actors);
-        var options = new PostgresStorageOptions { ConnectionString = connectionString };
+
+        // GetConnectionString returns null for a missing setting. The start reports an empty string.
+        var options = new PostgresStorageOptions { ConnectionString = connectionString ?? "", StartTimeout = TimeSpan.FromSeconds(30) };
         configure?.Invoke(options);
         var database = ServiceDescriptor.Singleton<IRecordDatabase>(services => new PostgresDatabase(
             services.GetService<DatabaseHost>() is { } host ? options.CompletedBy(host) : options,

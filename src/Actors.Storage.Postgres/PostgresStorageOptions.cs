@@ -36,7 +36,8 @@ public sealed class PostgresStorageOptions
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long <see cref="PostgresDatabase.MigrateAsync"/> waits for a server that is not reachable or is a standby. 0 to 1 h. Default: 0.
+    /// How long <see cref="PostgresDatabase.MigrateAsync"/> waits for a server that is not reachable or is a standby. 0 to 1 h. Default: 0,
+    /// and 30 s in <c>UsePostgres</c>.
     /// </summary>
     public TimeSpan StartTimeout { get; set; }
 

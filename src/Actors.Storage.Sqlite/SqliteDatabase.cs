@@ -174,11 +174,14 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
                 $"The folder of the database file '{path}' is not writable: {exception.Message} "
                 + "Give the node's user write access, or configure another path.",
                 exception)
-            { IsTransient = exception is IOException };
+            { IsTransient = IsDiskFull(exception) };
         }
 
         return new Threads(path);
     }
+
+    /// <summary>The codes are ENOSPC of Unix, and ERROR_DISK_FULL of Windows.</summary>
+    private static bool IsDiskFull(Exception exception) => exception is IOException { HResult: 28 or unchecked((int)0x80070070) };
 
     private sealed class Threads(string path) : IAsyncDisposable
     {

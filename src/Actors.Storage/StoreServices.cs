@@ -6,7 +6,10 @@ namespace Actors.Storage;
 internal abstract class StoreService(IRecordStore store, RecordStore wrapped)
 {
     /// <summary>Whether nothing may act by itself in this process.</summary>
-    internal bool IsPaused => AwaitsResume || Ours.StandsBy;
+    internal bool IsPaused => AwaitsResume || StandsBy;
+
+    /// <inheritdoc cref="RecordStore.StandsBy"/>
+    internal bool StandsBy => Ours.StandsBy;
 
     /// <summary>Whether the whole store is paused until an operator resumes it.</summary>
     internal bool AwaitsResume => Ours.HoldLeft(epoch: 0) == StoreRecovery.Endless;

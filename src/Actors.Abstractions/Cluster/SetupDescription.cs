@@ -8,7 +8,8 @@ internal sealed record SetupDescription(
     [property: Id(0)] string Storage,
     [property: Id(1)] bool HasMembershipTable,
     [property: Id(2)] ImmutableArray<SiloSetupDescription> Silos,
-    [property: Id(3)] bool LacksVolume = false);
+    [property: Id(3)] bool LacksVolume = false,
+    [property: Id(4)] bool StandsBy = false);
 
 /// <summary>An active silo. Its settings are null if it is of release 0.5.0 or earlier, or its metadata has not arrived.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Cluster.SiloSetupDescription")]

@@ -18,6 +18,7 @@ internal static class JobHealth
         {
             SagaErrorCodes.Restored => $"Check whether they have run, and cancel those that have. Then: actors job retry-all {filter}",
             SagaErrorCodes.DoubtExpired => $"Check whether they have run. Cancel them, and enqueue new ones if not. See one: {Show(jobs)}",
+            SagaErrorCodes.Timeout => $"Cancel those that have finished, and raise the job's Timeout. Then: actors job retry-all {filter}",
             _ => $"Fix the cause, then: actors job retry-all {filter}",
         };
         return new Finding(Alert.JobsFailed, $"Failed jobs '{name}': {CountOf(jobs)}. For example: {SagaHealth.ErrorOf(jobs)}", advice);

@@ -59,6 +59,13 @@ internal static class ProductionChecks
                 $"{UseCluster} Remove UseMemory, or the setting Actors:Storage:Provider.");
         }
 
+        if (setup["standsBy"]?.GetValue<bool>() is true)
+        {
+            return Warning(
+                "This node stands by. It runs no jobs, sagas, timers or schedules while another single node uses the store.",
+                $"That is usual during a release. Otherwise stop the other node. {UseCluster}");
+        }
+
         var hasTable = setup["hasMembershipTable"]!.GetValue<bool>();
         if (hasTable)
         {

@@ -56,14 +56,8 @@ public sealed class JobHandle
     /// for a job that does not exist yet. Changes in quick succession may be returned as one.
     /// </summary>
     /// <exception cref="ActorsException">The job is not registered or was purged, or the service does not respond.</exception>
-    public async IAsyncEnumerable<JobDescription> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        var sagas = Saga.ObserveAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
-        await using (sagas.ConfigureAwait(false))
-        {
-            while (await InWordsOfJobsAsync(sagas.MoveNextAsync().AsTask()).ConfigureAwait(false)) yield return Describe(sagas.Current);
-        }
-    }
+    public IAsyncEnumerable<JobDescription> ObserveAsync(CancellationToken cancellationToken = default)
+        => ObserveAsync(isEndless: true, cancellationToken);
 
     /// <summary>
     /// Cancels the job. If its method runs, the token is signalled, and the job is cancelled when the method throws. If the method still
@@ -92,8 +86,18 @@ public sealed class JobHandle
         return await AsJobAsync(action()).ConfigureAwait(false);
     }
 
+    private async IAsyncEnumerable<JobDescription> ObserveAsync(
+        bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var sagas = Saga.ObserveAsync(isEndless, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        await using (sagas.ConfigureAwait(false))
+        {
+            while (await InWordsOfJobsAsync(sagas.MoveNextAsync().AsTask()).ConfigureAwait(false)) yield return Describe(sagas.Current);
+        }
+    }
+
     private async Task<JobDescription> ObserveStopAsync(CancellationToken cancellationToken)
-        => await ObserveAsync(cancellationToken)
+        => await ObserveAsync(isEndless: false, cancellationToken)
             .FirstAsync(job => job.IsFinal || job.Status == JobStatus.Failed, cancellationToken)
             .ConfigureAwait(false);
 

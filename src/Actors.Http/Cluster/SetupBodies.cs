@@ -5,10 +5,12 @@ namespace Actors.Cluster;
 /// <param name="HasMembershipTable">Whether the silos share a membership table. False for a single node.</param>
 /// <param name="Silos">The active silos.</param>
 /// <param name="LacksVolume">Whether the store is a file in a container, and not on a persistent volume.</param>
-internal sealed record SetupBody(string Storage, bool HasMembershipTable, IReadOnlyList<SiloSetupBody> Silos, bool LacksVolume = false)
+/// <param name="StandsBy">Whether this node runs no background work, because another single node uses the store.</param>
+internal sealed record SetupBody(
+    string Storage, bool HasMembershipTable, IReadOnlyList<SiloSetupBody> Silos, bool LacksVolume = false, bool StandsBy = false)
 {
     internal static SetupBody From(SetupDescription setup)
-        => new(setup.Storage, setup.HasMembershipTable, [.. setup.Silos.Select(SiloSetupBody.From)], setup.LacksVolume);
+        => new(setup.Storage, setup.HasMembershipTable, [.. setup.Silos.Select(SiloSetupBody.From)], setup.LacksVolume, setup.StandsBy);
 }
 
 /// <summary>The settings of a silo. They are null if it is of release 0.5.0 or earlier, or has only just joined.</summary>

@@ -34,7 +34,8 @@ internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMe
             .Select(Describe)
             .OrderBy(silo => silo.Address, StringComparer.Ordinal);
         var lacksVolume = services.GetRequiredService<VolumeCheck>().LacksVolume;
-        return new SetupDescription(WireNames.Of(kind), HasMembershipTable(services), [.. silos], lacksVolume);
+        var standsBy = services.GetRequiredService<StoreRecords>().StandsBy;
+        return new SetupDescription(WireNames.Of(kind), HasMembershipTable(services), [.. silos], lacksVolume, standsBy);
     }
 
     private SiloSetupDescription Describe(ClusterMember member)

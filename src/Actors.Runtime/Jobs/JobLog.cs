@@ -30,7 +30,14 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
 
     internal void LostActivation() => LogLostActivation(job, id);
 
+    internal void NotStored(Exception fault) => LogNotStored(job, id, fault.Message);
+
     internal void Suspected(int processes) => LogSuspected(job, id, processes);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' has run, but its outcome could not be stored. It may run again. The cause: {Cause}")]
+    private partial void LogNotStored(string job, string jobId, string cause);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

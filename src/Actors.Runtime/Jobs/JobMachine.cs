@@ -1,3 +1,4 @@
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
 
@@ -48,8 +49,15 @@ internal static class JobMachine
     }
 
     /// <summary>Returns why a job cannot be cancelled or retried now, in the words of jobs; otherwise null.</summary>
-    public static Refusal? Check(SagaState job, SagaVerb verb)
+    public static Refusal? Check(SagaState job, SagaVerb verb, Moment now)
     {
+        if (verb == SagaVerb.Cancel && now.StandsBy && job.Phase().HasDriver())
+        {
+            return new Refusal(
+                ActorsErrorCode.Unavailable,
+                "The job runs on the previous node, whose tokens this node cannot signal. Cancel it there, or when that node has stopped.");
+        }
+
         var status = JobStates.StatusOf(job);
         if (verb == SagaVerb.Cancel && job.IsFinal())
         {

@@ -99,4 +99,7 @@ internal readonly record struct Moment(TimeSpan Elapsed, DateTimeOffset Utc)
 
     /// <summary>Whether the hold lasts until an operator resumes the store. Nothing may act by itself then.</summary>
     public bool IsPaused { get; init; }
+
+    /// <summary>Whether this node is paused because another single node does the work. That one writes to the same records.</summary>
+    public bool StandsBy { get; init; }
 }

@@ -48,7 +48,12 @@ internal sealed class RecordCommits<TState>(
     internal DateTimeOffset? BlockedSince => _wait.Since;
 
     /// <inheritdoc cref="RecordCell{TState}.Now"/>
-    internal Moment Now => Clock.Now with { HoldLeft = store.HoldLeft(Committed.Epoch), IsPaused = store.IsPaused };
+    internal Moment Now => Clock.Now with
+    {
+        HoldLeft = store.HoldLeft(Committed.Epoch),
+        IsPaused = store.IsPaused,
+        StandsBy = store.StandsBy,
+    };
 
     /// <summary>Starts with what was just read. Monotonic time starts at a timestamp after every commit in the snapshot.</summary>
     internal void Start(RecordSnapshot snapshot, long timestamp, TimeSpan lag)

@@ -22,12 +22,14 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RefusedLinger = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan AwakeForObserver = ObserveRecord.Wait * 3;
+    private static readonly TimeSpan OutdatedWait = TimeSpan.FromSeconds(1);
 
     private RecordCell<TState>? _cell;
     private IGrainTimer? _retirement;
     private TaskCompletionSource? _moving;
     private int _observers;
     private bool _isLeaving;
+    private bool _mayBeOutdated;
 
     /// <exception cref="RecordFaultException">The record was not loaded, because the silo is short of memory.</exception>
     protected RecordCell<TState> Cell => _cell ?? throw RecordFaults.NoMemory();
@@ -159,6 +161,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
         // A grain that is shed between two calls would be loaded again at once. So it stays, but only while there is room.
         if (!await Memory.WaitForRoomAsync()) throw RecordFaults.NoMemory();
         if (!IsKeptAwake) KeepAwake(AwakeForObserver);
+        if (_mayBeOutdated) await ConfirmBesideOtherNodeAsync();
         var started = Time.GetTimestamp();
         while (true)
         {
@@ -172,7 +175,8 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
             // Only the store can tell a deletion, a creation or a restore from the memory of an outdated activation.
             if (version != seen) return await ReadAsync();
 
-            var left = ObserveRecord.Wait - Time.GetElapsedTime(started);
+            var wait = _mayBeOutdated ? OutdatedWait : ObserveRecord.Wait;
+            var left = wait - Time.GetElapsedTime(started);
             if (left <= TimeSpan.Zero) return null;
 
             var commit = Cell.Signal.Next;
@@ -219,8 +223,17 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private async Task LoadAsync(CancellationToken cancellationToken)
     {
         var store = ServiceProvider.GetRequiredService<StoreRecords>();
+        _mayBeOutdated = store.StandsBy;
         _cell = new RecordCell<TState>(Key, store, RecordType, Time, End, () => LogBlocked(Logger, Key));
         await _cell.LoadAsync(cancellationToken);
+    }
+
+    /// <summary>A node that stands by hears of no commit of the other one. A read that begins after that one's end is the last.</summary>
+    private async Task ConfirmBesideOtherNodeAsync()
+    {
+        var standsBy = Cell.Now.StandsBy;
+        await Cell.ConfirmAsync();
+        _mayBeOutdated = standsBy;
     }
 
     private void End(Exception? cause)

@@ -11,7 +11,6 @@ FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble
 WORKDIR /app
 COPY --from=build /out/app .
 # A single node keeps its state here, so mount a named volume. The silos of a cluster keep their state in PostgreSQL.
-# The image declares no volume, because each new container would get an empty one without a warning.
 COPY --from=build --chown=1654:1654 /out/data /data
 USER 1654
 # Actors__Http__Urls replaces the port of the base image. Beyond loopback, Actors starts only if you say how callers are authenticated.

@@ -96,6 +96,24 @@ public sealed class ExitCodeTests(SharedPostgres postgres)
         Assert.Equal(StartAgain, await RunOnAsync(server.ConnectionString));
     }
 
+    [Fact]
+    public async Task A_data_folder_that_cannot_be_created_is_2()
+    {
+        var insideFile = Path.Combine(typeof(ExitCodeTests).Assembly.Location, "data");
+
+        Assert.Equal(ActorsApplication.CannotStart, await RunAsync($"Actors:Data={insideFile}"));
+    }
+
+    [Fact]
+    public async Task UsePostgres_without_its_connection_string_is_2()
+    {
+        var builder = WebApplication.CreateBuilder([$"Actors:Http:Urls=http://127.0.0.1:{LoopbackPorts.Next()}"]);
+        builder.Logging.ClearProviders();
+        builder.AddActorsServer(actors => actors.UsePostgres(null!));
+
+        Assert.Equal(ActorsApplication.CannotStart, await builder.RunActorsAsync().WaitAsync(Eventually.DefaultTimeout, Cancel));
+    }
+
     private static string Down() => $"Host=127.0.0.1;Port={LoopbackPorts.Next()};Username=app;Database=app";
 
     private async Task<int> RunWithRedisAsync(string redis) => await RunOnAsync(

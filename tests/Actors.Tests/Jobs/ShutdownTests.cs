@@ -1,3 +1,4 @@
+using Actors.Calls;
 using Actors.Entities.Counters;
 using Actors.Jobs;
 using Actors.Sagas;
@@ -86,6 +87,54 @@ public sealed class ShutdownTests : IAsyncDisposable
 
         Assert.Equal(["s.1", "s.2"], _chores.Begun);
         Assert.NotEqual(first.Silo, (await _chores.UntilBegunAsync("s.2")).Silo);
+    }
+
+    [Fact]
+    public async Task The_stop_waits_for_a_step_that_has_outlived_its_timeout()
+    {
+        await StartAsync(WorkTime.Ample);
+        await Client.Sagas.StartAsync("slow", new NarrowInput(), cancellationToken: Cancel);
+        var slow = await _chores.UntilBegunAsync("slow");
+        await _host.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await slow.UntilSignalledAsync();
+        var stopped = _host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped;
+
+        var restart = await BeginRestartAsync();
+        await Task.WhenAny(restart, Task.Delay(Moment * 3, Cancel));
+        var hasStopped = stopped.IsCancellationRequested;
+        slow.Return();
+        await restart;
+
+        Assert.False(hasStopped);
+    }
+
+    [Fact]
+    public async Task A_wait_for_a_running_job_lasts_through_the_stop()
+    {
+        await StartAsync(WorkTime.Ample);
+        await EnqueueAsync("awaited");
+        var awaited = await _chores.UntilBegunAsync("awaited");
+        await Client.Jobs.EnqueueAsync(new Watch(), cancellationToken: Cancel);
+        await _chores.UntilBegunAsync("watching");
+
+        var restart = await BeginRestartAsync();
+        awaited.Return();
+        await restart;
+
+        Assert.Equal(["awaited", "seen", "watching"], _chores.Begun);
+    }
+
+    [Fact]
+    public async Task A_job_whose_end_is_not_stored_is_repeated_with_a_warning()
+    {
+        await StartAsync(WorkTime.Ample);
+        await EnqueueAsync("done");
+        var run = await _chores.UntilBegunAsync("done");
+
+        _host.LoseChange("done");
+        run.Return();
+
+        await _chores.UntilLoggedAsync("'chore/done' has run, but its outcome could not be stored");
     }
 
     [Fact]
@@ -200,6 +249,7 @@ public sealed class ShutdownTests : IAsyncDisposable
             services?.Invoke(actors.Services);
             _chores.AddTo(actors);
             actors.AddJob<Worker, Chore>(job => job.ConcurrencyMax(1).Retry(attempts: 1));
+            actors.AddJob<Watcher, Watch>(job => job.Retry(attempts: 1));
             WorkTime.Set(actors.Services, workTime);
         });
 
@@ -211,5 +261,22 @@ public sealed class ShutdownTests : IAsyncDisposable
         await Eventually.HoldsAsync(() => stopping.IsCancellationRequested);
         await Task.WhenAny(restart, Task.Delay(Moment, Cancel));
         return restart;
+    }
+
+    public sealed record Watch;
+
+    /// <summary>Waits for the job "awaited".</summary>
+    internal sealed class Watcher(GrainCalls calls, Chores chores, Worker worker) : IJob<Watch>
+    {
+        public async Task RunAsync(Watch input, JobContext job, CancellationToken cancellationToken)
+        {
+            chores.Hurry("watching", "seen");
+            await worker.RunAsync("watching", cancellationToken);
+
+            // The client of a test host outlives a restart. This one ends with its node, as in an application.
+            var actors = new ActorsClient(calls, TimeProvider.System);
+            await actors.Jobs.Get<Chore>("awaited").WaitAsync(cancellationToken);
+            await worker.RunAsync("seen", cancellationToken);
+        }
     }
 }

@@ -51,4 +51,28 @@ public sealed class SuspectTests
 
         static bool IsPoison(string id) => id.StartsWith("poison", StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task After_two_crashes_a_long_job_holds_the_others_back_only_for_a_minute()
+    {
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => _chores.AddTo(actors.AddJob<Worker, Chore>(job => job.Retry(attempts: 1))));
+        foreach (var id in new[] { "a", "b" }) await host.Client.Jobs.EnqueueAsync(new Chore(id), new JobOptions { Id = id }, Cancel);
+        for (var crash = 0; crash < 2; crash++)
+        {
+            await Eventually.HoldsAsync(() => _chores.Running.Count == 2);
+            var cutOff = _chores.Running;
+            await host.RestartAsync(crash: true);
+            cutOff.ForEach(run => run.Return());
+            await host.AdvanceAsync(TimeSpan.FromSeconds(45));
+        }
+
+        await _chores.UntilLoggedAsync("has run in 2 processes that crashed");
+        await host.Client.Jobs.UntilCountAsync(JobStatus.Scheduled, 1);
+
+        await host.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        await Eventually.HoldsAsync(() => _chores.Running.Count == 2, "both jobs run");
+        _chores.Running.ForEach(run => run.Return());
+    }
 }

@@ -113,10 +113,14 @@ public sealed partial class DeployTests
         });
     }
 
-    // A volume without a name would look like one that lasts, and a new container would get an empty one.
+    // Compose passes a volume without a name on to the next container only if the next image declares it too.
     [Fact]
-    public void No_image_declares_a_volume()
-        => Assert.All(Dockerfiles, file => Assert.DoesNotContain("\nVOLUME", File.ReadAllText(file), StringComparison.Ordinal));
+    public void The_image_of_the_silo_keeps_its_volume()
+    {
+        var dockerfile = File.ReadAllText(Path.Combine(Yaml.Folder, "images", "silo.Dockerfile"));
+
+        Assert.Contains("\nVOLUME /data\n", dockerfile, StringComparison.Ordinal);
+    }
 
     // Each compiler needs gigabytes, and Compose runs both builds at once.
     [Fact]

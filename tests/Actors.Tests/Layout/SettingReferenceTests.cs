@@ -12,12 +12,13 @@ using Actors.Locks;
 using Actors.Outbound;
 using Actors.Sagas;
 using Actors.Security;
-using Actors.Sessions;
 using Actors.Storage;
 using Actors.Storage.Postgres;
 using Actors.Sweeping;
 using Actors.Tests.Compatibility;
 using Actors.Tests.Support;
+using Microsoft.AspNetCore.Builder;
+using SessionOptions = Actors.Sessions.SessionOptions;
 
 namespace Actors.Tests.Layout;
 
@@ -91,7 +92,12 @@ public sealed partial class SettingReferenceTests
 
     [Fact]
     public void Each_default_of_PostgreSQL_is_that_of_its_option()
-        => Assert.All(PostgresOptions, row => AssertDefault(ReadProperty(new PostgresStorageOptions(), row.Name), row["default"]));
+    {
+        PostgresStorageOptions? defaults = null;
+        WebApplication.CreateBuilder().AddActorsServer(actors => actors.UsePostgres("", options => defaults = options));
+
+        Assert.All(PostgresOptions, row => AssertDefault(ReadProperty(defaults!, row.Name), row["default"]));
+    }
 
     [Fact]
     public void The_manual_names_only_settings_that_exist()

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Actors.Cli.Store;
 using Actors.Jobs;
 using Actors.Testing;
 using Actors.Tests.Storage;
@@ -40,15 +42,60 @@ public sealed class OverlappingNodeTests(SharedPostgres postgres)
         await next.StopAsync(Cancel);
     }
 
+    [Fact]
+    public async Task The_successor_sees_a_job_of_the_old_node_end_and_does_not_pretend_to_cancel_it()
+    {
+        var address = await postgres.CreateDatabaseAsync(Cancel);
+        await using var old = await StartAsync(address);
+        await using var next = await StartAsync(address, "Actors:Client:CallTimeout=2s", "Actors:Client:AttemptTimeout=1s");
+        await JobsOf(old).EnqueueAsync(new Overlap("long"), new JobOptions { Id = "long" }, Cancel);
+        await Eventually.HoldsAsync(() => !_begins.Names.IsEmpty);
+        var job = JobsOf(next).Get<Overlap>("long");
+
+        var refusal = await Assert.ThrowsAsync<ActorsException>(() => job.CancelAsync(cancellationToken: Cancel));
+        await using var states = job.ObserveAsync(Cancel).GetAsyncEnumerator(Cancel);
+        await states.MoveNextAsync();
+        var before = states.Current.Status;
+        _begins.MayEnd.SetResult();
+        while (!states.Current.IsFinal) await states.MoveNextAsync().AsTask().WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        Assert.Contains("previous node", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal((JobStatus.Running, JobStatus.Succeeded), (before, states.Current.Status));
+        await next.StopAsync(Cancel);
+        await old.StopAsync(Cancel);
+    }
+
+    [Fact]
+    public async Task Doctor_says_which_node_stands_by()
+    {
+        var address = await postgres.CreateDatabaseAsync(Cancel);
+        await using var old = await StartAsync(address);
+        await using var next = await StartAsync(address);
+
+        Assert.DoesNotContain("stands by", await DoctorAsync(old), StringComparison.Ordinal);
+        Assert.Contains("stands by", await DoctorAsync(next), StringComparison.Ordinal);
+        await next.StopAsync(Cancel);
+        await old.StopAsync(Cancel);
+    }
+
+    private static async Task<string> DoctorAsync(WebApplication node)
+    {
+        using var http = new HttpClient();
+        var store = JsonNode.Parse(await http.GetStringAsync(new Uri($"{node.Urls.Single()}/v1/store"), Cancel))!;
+        return string.Join('\n', ProductionChecks.Examine(store));
+    }
+
     private static JobClient JobsOf(WebApplication node) => node.Services.GetRequiredService<ActorsClient>().Jobs;
 
-    private async Task<WebApplication> StartAsync(string address)
+    private async Task<WebApplication> StartAsync(string address, params string[] settings)
     {
-        var builder = WebApplication.CreateBuilder([$"Actors:Http:Urls=http://127.0.0.1:{LoopbackPorts.Next()}", "Actors:Sagas:Lease=1s"]);
+        var builder = WebApplication.CreateBuilder(
+            [$"Actors:Http:Urls=http://127.0.0.1:{LoopbackPorts.Next()}", "Actors:Sagas:Lease=1s", .. settings]);
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(_begins);
         builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgres(address).AddJob<OverlapJob>());
         var application = builder.Build();
+        application.MapActors();
         await application.StartAsync(Cancel);
         return application;
     }

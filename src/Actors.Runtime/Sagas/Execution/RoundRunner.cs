@@ -112,6 +112,11 @@ internal sealed class RoundRunner(
             if (progress is not null) await progress.CloseAsync();
             return await StoreAsync(first, batch is null ? finished : Array.ConvertAll(finished, one => one.WithResultFrom(batch)));
         }
+        catch (RecordFaultException exception) when (sender.Drain is { IsInRound: true })
+        {
+            if (Array.Exists(finished, one => one.Ended.Outcome is CallOutcome.Done)) log.NotStored(first.State, exception);
+            throw;
+        }
         finally
         {
             foreach (var attempt in finished) attempt.Span?.Dispose();

@@ -87,6 +87,13 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         else new JobLog(saga.Definition, key.Key, logger).CutOff();
     }
 
+    internal void NotStored(SagaState saga, Exception fault)
+    {
+        using var scope = BeginScope(saga, saga.Step ?? "");
+        if (saga.Job is null) LogNotStored(key, saga.Step, fault.Message);
+        else new JobLog(saga.Definition, key.Key, logger).NotStored(fault);
+    }
+
     internal void Suspected(SagaState saga)
     {
         using var scope = BeginScope(saga, saga.Step ?? "");
@@ -123,6 +130,11 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         Message = "Saga '{Key}': step '{Step}' is interrupted, because its silo stops. It will be repeated. "
             + "To let such steps finish, raise the host's ShutdownTimeout.")]
     private partial void LogCutOff(RecordKey key, string? step);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}': step '{Step}' has run, but its outcome could not be stored. It may be repeated. The cause: {Cause}")]
+    private partial void LogNotStored(RecordKey key, string? step, string cause);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

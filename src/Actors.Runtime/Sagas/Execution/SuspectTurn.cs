@@ -22,7 +22,7 @@ internal sealed class SuspectTurn(SagaCommitter committer, SuspectSeat? seat) : 
         // Its step will not run again.
         if (saga.IsLate(committer.Now) || takeOvers >= committer.Options.TakeOversMax) return true;
 
-        _taken = await seat.TryTakeAsync();
+        _taken = await seat.TryTakeAsync(SagaSuspects.TimeAlone(takeOvers, committer.Options));
         return HasSeat;
     }
 

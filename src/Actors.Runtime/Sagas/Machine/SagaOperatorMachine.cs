@@ -23,7 +23,8 @@ internal static class SagaOperatorMachine
         if (request.Verb == SagaVerb.Cancel && IsCancelled(before)) return SagaDecisions.Keep(image);
         if (IsAboutToRetry(before, request)) return SagaDecisions.Keep(image);
         if (CheckNotExecuted(context, before, request) is { } unsure) return SagaDecisions.Refuse(image, unsure);
-        if (before.Job is not null && JobMachine.Check(before, request.Verb) is { } unfit) return SagaDecisions.Refuse(image, unfit);
+        var unfit = before.Job is null ? null : JobMachine.Check(before, request.Verb, context.Now);
+        if (unfit is not null) return SagaDecisions.Refuse(image, unfit);
         if (Check(before, context.KnownPlan, request) is { } refusal) return SagaDecisions.Refuse(image, refusal);
         if (CheckStep(before, request) is { } elsewhere) return SagaDecisions.Refuse(image, elsewhere);
 

@@ -27,7 +27,7 @@ internal class SagaLimits(BackgroundBudget budget, IOptions<SagaOptions> options
 
     internal AbandonedAttempts Abandoned { get; } = new(time);
 
-    internal SuspectSeat Suspects { get; } = new();
+    internal SuspectSeat Suspects { get; } = new(time);
 
     internal CircuitBreaker BreakerOf(string destination) => _breakers.GetOrAdd(destination, _ => new CircuitBreaker(time));
 

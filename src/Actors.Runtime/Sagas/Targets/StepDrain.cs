@@ -21,8 +21,11 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     /// <summary>Is called on another thread if a round still runs when the time for it is over.</summary>
     internal Action OnSignalled { get; init; } = static () => { };
 
+    /// <summary>Whether the current round has a method or a request.</summary>
+    internal bool IsInRound => _work is not null;
+
     /// <summary>Whether the stop has signalled the token of the current round.</summary>
-    internal bool HasInterrupted => _work is not null && silo.Shutdown.Signalled.IsCancellationRequested;
+    internal bool HasInterrupted => IsInRound && silo.Shutdown.Signalled.IsCancellationRequested;
 
     /// <summary>Whether that has reached a method or a request in progress.</summary>
     internal bool HasInterruptedCalls => _interrupted.Count > 0;
@@ -54,6 +57,9 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
         if (Concerns(command.Kind)) _interrupted.Add(call);
     }
 
+    /// <summary>Lets the silo's stop wait for a method that its saga no longer waits for.</summary>
+    internal void NoteAbandoned(Task method) => _ = LeaveAfterAsync(silo.Shutdown.EnterWork(), method);
+
     /// <summary>Waits for the interrupted calls until the silo gives up. Returns how long they can still run after that.</summary>
     internal async Task<TimeSpan> WaitForInterruptedAsync()
     {
@@ -70,13 +76,7 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
         if (_work is not { } work) return;
         _work = null;
         _signal.Dispose();
-        _ = LeaveAsync();
-
-        async Task LeaveAsync()
-        {
-            if (duties is not null) await duties.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            work.Dispose();
-        }
+        _ = LeaveAfterAsync(work, duties ?? Task.CompletedTask);
     }
 
     /// <summary>Moves a saga that is handed over to a silo that does not stop. A job moves when such a silo pulls it.</summary>
@@ -94,6 +94,12 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     }
 
     public void Dispose() => EndRound(duties: null);
+
+    private static async Task LeaveAfterAsync(IDisposable work, Task awaited)
+    {
+        await awaited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        work.Dispose();
+    }
 
     private void CountWaiters(int change)
     {

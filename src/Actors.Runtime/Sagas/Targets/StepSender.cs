@@ -214,7 +214,9 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         void Abandon()
         {
             _ = ReportLateExceptionAsync(command, answer);
-            if (isMethod) grant?.KeepSlotUntil(answer);
+            if (!isMethod) return;
+            grant?.KeepSlotUntil(answer);
+            Drain?.NoteAbandoned(answer);
             if (method is not null) limits!.Abandoned.Add(method.RequestId, answer);
         }
     }

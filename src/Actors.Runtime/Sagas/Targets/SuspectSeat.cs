@@ -4,7 +4,7 @@ namespace Actors.Sagas.Targets;
 
 /// <summary>Lets one <see cref="SagaSuspects">suspect</see> run on this silo at a time.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle to release.")]
-internal sealed class SuspectSeat
+internal sealed class SuspectSeat(TimeProvider time)
 {
     /// <summary>Short suspects pass within this time. The others stay in the store, where they take no room from other work.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
@@ -12,10 +12,27 @@ internal sealed class SuspectSeat
     private readonly SemaphoreSlim _seat = new(1, 1);
 
     /// <summary>Returns the seat, which disposing frees; null if another suspect keeps it.</summary>
-    internal async Task<IDisposable?> TryTakeAsync() => await _seat.WaitAsync(Patience).ConfigureAwait(false) ? new Taken(_seat) : null;
+    /// <param name="limit">When the seat becomes free by itself. It can be infinite.</param>
+    internal async Task<IDisposable?> TryTakeAsync(TimeSpan limit)
+        => await _seat.WaitAsync(Patience).ConfigureAwait(false) ? new Taken(_seat, limit, time) : null;
 
-    private sealed class Taken(SemaphoreSlim seat) : IDisposable
+    private sealed class Taken : IDisposable
     {
-        public void Dispose() => seat.Release();
+        private readonly ITimer _timer;
+        private SemaphoreSlim? _seat;
+
+        internal Taken(SemaphoreSlim seat, TimeSpan limit, TimeProvider time)
+        {
+            _seat = seat;
+            _timer = time.CreateTimer(_ => Free(), state: null, limit, Timeout.InfiniteTimeSpan);
+        }
+
+        public void Dispose()
+        {
+            _timer.Dispose();
+            Free();
+        }
+
+        private void Free() => Interlocked.Exchange(ref _seat, null)?.Release();
     }
 }

@@ -25,6 +25,7 @@ internal sealed class HistoryLoop : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = new LoopTimer(this, () => callback(state), _now + dueTime);
+        if (dueTime == Timeout.InfiniteTimeSpan) return timer;
 
         // The thread pool sets the timer that drops a method's late result, at no certain step. So a history keeps that result.
         if (Environment.CurrentManagedThreadId != _thread) return timer;
