@@ -29,7 +29,7 @@ public sealed class DeploymentTests
 
         var journals = cluster.ReadJournals();
         TestContext.Current.TestOutputHelper!.WriteLine($"{enqueued} jobs began {journals.Attempts.Count} times.");
-        Assert.Empty(journals.Attempts.CountBy(attempt => attempt.Job.Id).Where(job => job.Value > 1));
+        Assert.DoesNotContain(journals.Attempts.CountBy(attempt => attempt.Job.Id), job => job.Value > 1);
         Assert.Equal((enqueued, 0), (journals.Attempts.Count, journals.CutOff));
     }
 

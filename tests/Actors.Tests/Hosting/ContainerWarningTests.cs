@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Actors.Cli.Store;
 using Actors.Testing;
-using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;

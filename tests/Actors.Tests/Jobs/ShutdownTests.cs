@@ -2,7 +2,6 @@ using Actors.Calls;
 using Actors.Entities.Counters;
 using Actors.Jobs;
 using Actors.Sagas;
-using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

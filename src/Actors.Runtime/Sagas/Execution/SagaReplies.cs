@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Records;
 using Actors.Sagas.Definitions;
-using Actors.Sagas.Targets;
 using Actors.Storage;
 
 namespace Actors.Sagas;
