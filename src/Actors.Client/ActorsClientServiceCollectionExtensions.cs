@@ -67,7 +67,7 @@ public static class ActorsClientServiceCollectionExtensions
 
         var calls = ActivatorUtilities.CreateInstance<GrainCalls>(provider);
         calls.Stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
-        calls.Signalled = provider.GetRequiredService<HostShutdown>().Signalled;
+        calls.Shutdown = provider.GetRequiredService<HostShutdown>();
         var lifetime = provider.GetService<OrleansLifetime>();
         calls.Lifetime = () => lifetime;
         calls.Logger = provider.GetService<ILogger<ActorsClient>>() ?? calls.Logger;

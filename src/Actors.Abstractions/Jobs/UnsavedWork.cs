@@ -12,6 +12,8 @@ internal sealed class UnsavedWork
 
     private readonly ConcurrentQueue<(string Subject, Func<bool> HasSaved)> _messages = [];
 
+    internal static bool IsInJob => Current.Value is not null;
+
     /// <summary>Applies to the rest of the calling async method.</summary>
     internal static UnsavedWork Begin() => Current.Value = new UnsavedWork();
 

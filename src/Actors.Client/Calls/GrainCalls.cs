@@ -48,8 +48,8 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// </summary>
     internal CancellationToken Stopping { get; set; }
 
-    /// <summary>Is cancelled when the stop can wait no longer for running work.</summary>
-    internal CancellationToken Signalled { get; set; }
+    /// <summary>The stop of this process. It is null for a client that outlives its host.</summary>
+    internal HostShutdown? Shutdown { get; set; }
 
     /// <summary>Gets the exceptions of the application's code that the client runs in the background.</summary>
     internal ILogger Logger { get; set; } = NullLogger.Instance;

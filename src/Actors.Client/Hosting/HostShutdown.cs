@@ -14,6 +14,7 @@ internal sealed partial class HostShutdown : LifecycleService, IDisposable
 {
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _begun = new();
+    private readonly CancellationTokenSource _stranded = new();
     private readonly CancellationTokenSource _signalled = new();
     private readonly CancellationTokenSource _givenUp = new();
     private readonly CancellationTokenSource _disposed = new();
@@ -36,6 +37,9 @@ internal sealed partial class HostShutdown : LifecycleService, IDisposable
     /// <summary>Is cancelled when the process begins to stop. No work begins from then on.</summary>
     internal CancellationToken Begun => _begun.Token;
 
+    /// <summary>Is cancelled when this process will see no further job begin: no other silo goes on, or its time is over.</summary>
+    internal CancellationToken Stranded => _stranded.Token;
+
     /// <summary>Is cancelled when the work that still runs must stop.</summary>
     internal CancellationToken Signalled => _signalled.Token;
 
@@ -52,6 +56,8 @@ internal sealed partial class HostShutdown : LifecycleService, IDisposable
         Begin();
         return Task.CompletedTask;
     }
+
+    internal void NoteNoSuccessor() => _stranded.CancelInBackground(_logger);
 
     /// <summary>Counts work as running until the result is disposed. Ask <see cref="HasBegun"/> after this call, and not before.</summary>
     internal IDisposable EnterWork()
@@ -92,6 +98,7 @@ internal sealed partial class HostShutdown : LifecycleService, IDisposable
             _begun.CancelInBackground(_logger);
         }
 
+        _ = CancelLaterAsync(_stranded, _times.Signal);
         _ = CancelLaterAsync(_signalled, _times.Signal);
         _ = CancelLaterAsync(_givenUp, _times.GiveUp);
     }

@@ -28,6 +28,7 @@ public sealed class JobHandle
     /// <exception cref="ActorsException">
     /// <see cref="ActorsErrorCode.Deadlock"/>: the caller is a grain, and the job's call of that grain has timed out. The job goes on.
     /// </exception>
+    /// <exception cref="OperationCanceledException">This process stops, and cannot wait for the job. The job goes on.</exception>
     public async Task<JobDescription> WaitAsync(CancellationToken cancellationToken = default)
     {
         if (BlockingRequest.BlockedGrain is null) return await ObserveStopAsync(cancellationToken).ConfigureAwait(false);
@@ -57,7 +58,7 @@ public sealed class JobHandle
     /// </summary>
     /// <exception cref="ActorsException">The job is not registered or was purged, or the service does not respond.</exception>
     public IAsyncEnumerable<JobDescription> ObserveAsync(CancellationToken cancellationToken = default)
-        => ObserveAsync(isEndless: true, cancellationToken);
+        => ObserveUntilAsync(Saga.Calls.Stopping, cancellationToken);
 
     /// <summary>
     /// Cancels the job. If its method runs, the token is signalled, and the job is cancelled when the method throws. If the method still
@@ -86,10 +87,10 @@ public sealed class JobHandle
         return await AsJobAsync(action()).ConfigureAwait(false);
     }
 
-    private async IAsyncEnumerable<JobDescription> ObserveAsync(
-        bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<JobDescription> ObserveUntilAsync(
+        CancellationToken stopping, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var sagas = Saga.ObserveAsync(isEndless, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        var sagas = Saga.ObserveUntilAsync(stopping, cancellationToken).GetAsyncEnumerator(cancellationToken);
         await using (sagas.ConfigureAwait(false))
         {
             while (await InWordsOfJobsAsync(sagas.MoveNextAsync().AsTask()).ConfigureAwait(false)) yield return Describe(sagas.Current);
@@ -97,9 +98,27 @@ public sealed class JobHandle
     }
 
     private async Task<JobDescription> ObserveStopAsync(CancellationToken cancellationToken)
-        => await ObserveAsync(isEndless: false, cancellationToken)
-            .FirstAsync(job => job.IsFinal || job.Status == JobStatus.Failed, cancellationToken)
-            .ConfigureAwait(false);
+    {
+        if (Saga.Calls.Shutdown is not { } shutdown) return await FirstAsync(HasStopped, CancellationToken.None).ConfigureAwait(false);
+
+        // A job that waits is repeated after the signal without using an attempt. An earlier exception would cost it one.
+        if (UnsavedWork.IsInJob) return await FirstAsync(HasStopped, shutdown.Signalled).ConfigureAwait(false);
+        try
+        {
+            return await FirstAsync(HasStopped, shutdown.Stranded).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (shutdown.Stranded.IsCancellationRequested)
+        {
+            var job = await FirstAsync(job => job.Status != JobStatus.Running, shutdown.Signalled).ConfigureAwait(false);
+            if (HasStopped(job)) return job;
+            throw new OperationCanceledException($"This process stops. The job '{Name}/{Id}' is stored, and runs after the restart.");
+        }
+
+        ValueTask<JobDescription> FirstAsync(Func<JobDescription, bool> isAwaited, CancellationToken stopping)
+            => ObserveUntilAsync(stopping, cancellationToken).FirstAsync(isAwaited, cancellationToken);
+
+        static bool HasStopped(JobDescription job) => job.IsFinal || job.Status == JobStatus.Failed;
+    }
 
     /// <summary>Returns null if the job ends without a deadlock.</summary>
     private async Task<Refusal?> FindDeadlockAsync(CancellationToken cancellationToken)

@@ -77,15 +77,11 @@ public sealed class SagaHandle
     /// (<see cref="ActorsErrorCode.VersionAhead"/> or <see cref="ActorsErrorCode.NotFound"/>), or the service does not respond.
     /// </exception>
     public IAsyncEnumerable<SagaDescription> ObserveAsync(CancellationToken cancellationToken = default)
-        => ObserveAsync(isEndless: true, cancellationToken);
+        => ObserveUntilAsync(_calls.Stopping, cancellationToken);
 
-    /// <summary>Returns the saga's states. A stream ends when the application begins to stop, and a wait only when its work must.</summary>
-    internal IAsyncEnumerable<SagaDescription> ObserveAsync(bool isEndless, CancellationToken cancellationToken)
-    {
-        var stopping = isEndless ? _calls.Stopping : _calls.Signalled;
-        return Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), stopping, cancellationToken)
-            .OfType<SagaDescription>();
-    }
+    /// <summary>Returns the saga's states, and throws when <paramref name="stopping"/> is cancelled.</summary>
+    internal IAsyncEnumerable<SagaDescription> ObserveUntilAsync(CancellationToken stopping, CancellationToken cancellationToken)
+        => Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), stopping, cancellationToken).OfType<SagaDescription>();
 
     /// <summary>Sends a signal to the step that waits for it, or will. Returns when the signal is durable. It can be repeated with the same payload.</summary>
     /// <param name="name">The name of the step.</param>

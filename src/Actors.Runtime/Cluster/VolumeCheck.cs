@@ -41,6 +41,6 @@ internal sealed partial class VolumeCheck(RecordStore store, IConfiguration conf
         Level = LogLevel.Warning,
         Message = "The state is in the folder '{Folder}', which is not on a persistent volume. All jobs, sagas and entities are lost when "
             + "this container is replaced. Keep them in your PostgreSQL with actors.UsePostgres(connectionString), or mount a named "
-            + "volume at that folder.")]
+            + "volume at that folder. Both begin empty, so take the state along with 'actors store import', or copy the folder.")]
     private partial void LogNoVolume(string folder);
 }

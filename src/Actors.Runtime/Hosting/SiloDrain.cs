@@ -68,6 +68,7 @@ internal sealed partial class SiloDrain(
         var others = Others().ToList();
         var stops = await Task.WhenAll(others.Select(silo => StopsAsync(silo, stopping))).ConfigureAwait(false);
         _stopping = [.. others.Where((_, index) => stops[index])];
+        if (FindSuccessor() is null) shutdown.NoteNoSuccessor();
     }
 
     private async Task<bool> StopsAsync(SiloAddress silo, CancellationToken stopping)

@@ -58,7 +58,7 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Job '{Job}/{JobId}' has run in {Processes} processes that crashed. It runs again, while other such work waits.")]
+        Message = "Job '{Job}/{JobId}' has run in {Processes} processes that crashed. It runs again. Such jobs start one at a time.")]
     private partial void LogSuspected(string job, string jobId, int processes);
 
     [LoggerMessage(Message = "Job '{Job}/{JobId}': attempt {Attempt} failed ({Code}): {Detail}")]

@@ -55,7 +55,7 @@ internal static class JobMachine
         {
             return new Refusal(
                 ActorsErrorCode.Unavailable,
-                "The job runs on the previous node, whose tokens this node cannot signal. Cancel it there, or when that node has stopped.");
+                "The job runs on the previous node, whose tokens this node cannot signal. Try again when that node has stopped.");
         }
 
         var status = JobStates.StatusOf(job);

@@ -14,11 +14,15 @@ namespace Actors.Hosting;
 internal static partial class ForgottenFileCheck
 {
     internal static void Add(IServiceCollection services, IConfiguration configuration)
-        => services.AddOptions<RecordStoreOptions>().Configure<IServiceProvider>((options, provider) => options.BeforeCreate = () =>
+        => services.AddOptions<RecordStoreOptions>().Configure<IServiceProvider>((options, provider) =>
         {
+            // Images set the folder. If only the first start read it, later ones would report it as unknown.
             var folder = configuration["Actors:Data"] ?? new StorageOptions().Data;
-            var path = Path.GetFullPath(Path.Combine(folder, "actors.db"));
-            if (FindRecords(path) is { } state) LogForgotten(provider.GetRequiredService<ILogger<RecordStore>>(), path, state);
+            options.BeforeCreate = () =>
+            {
+                var path = Path.GetFullPath(Path.Combine(folder, "actors.db"));
+                if (FindRecords(path) is { } state) LogForgotten(provider.GetRequiredService<ILogger<RecordStore>>(), path, state);
+            };
         });
 
     /// <summary>Says that the file has records, as the end of a sentence. Returns null if it has none that are not imported.</summary>

@@ -36,7 +36,8 @@ public sealed class ClusterShutdownTests : IAsyncDisposable
 
         var stop = BeginStop(Stopping);
         step.Return();
-        await ClientOf(Stopping).Jobs.EnqueueAsync(new Chore("other"), new JobOptions { Id = "short" }, Cancel);
+        var soon = new JobOptions { Id = "short", Delay = TimeSpan.FromMilliseconds(300) };
+        var delayed = (await ClientOf(Stopping).Jobs.EnqueueAsync(new Chore("other"), soon, Cancel)).WaitAsync(Cancel);
         await ClientOf(Stopping).Sagas.StartAsync("new", new ErrandInput(), cancellationToken: Cancel);
 
         foreach (var id in new[] { "old.2", "new.1", "new.2", "short" })
@@ -44,6 +45,7 @@ public sealed class ClusterShutdownTests : IAsyncDisposable
             Assert.Equal(Staying.SiloAddress, (await _chores.UntilBegunAsync(id)).Silo);
         }
 
+        Assert.Equal(JobStatus.Succeeded, (await delayed.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
         Assert.False(stop.IsCompleted);
         job.Return();
         await stop;

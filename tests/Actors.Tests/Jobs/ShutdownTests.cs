@@ -105,6 +105,7 @@ public sealed class ShutdownTests : IAsyncDisposable
         await restart;
 
         Assert.False(hasStopped);
+        await _chores.UntilLoggedAsync("the stop waits for the method of step 'only'");
     }
 
     [Fact]
@@ -121,6 +122,42 @@ public sealed class ShutdownTests : IAsyncDisposable
         await restart;
 
         Assert.Equal(["awaited", "seen", "watching"], _chores.Begun);
+    }
+
+    [Fact]
+    public async Task A_job_that_waits_for_one_that_cannot_begin_is_repeated_without_using_an_attempt()
+    {
+        await StartAsync(TimeSpan.FromSeconds(1));
+        await Client.Jobs.EnqueueAsync(new Chore(), new JobOptions { Id = "awaited", Delay = TimeSpan.FromHours(1) }, Cancel);
+        await Client.Jobs.EnqueueAsync(new Watch(), cancellationToken: Cancel);
+        await _chores.UntilBegunAsync("watching");
+
+        await _host.RestartAsync();
+
+        await _chores.UntilBegunAsync("watching", attempt: 2);
+        await Client.Jobs.Get<Chore>("awaited").CancelAsync(cancellationToken: Cancel);
+        await Client.Jobs.UntilCountAsync(JobStatus.Succeeded, 1);
+    }
+
+    [Fact]
+    public async Task A_request_waits_through_the_stop_for_a_job_that_runs_but_not_for_one_that_cannot_begin()
+    {
+        await StartAsync(WorkTime.Ample);
+        var jobs = ClientOfNode(_host.Services.GetRequiredService<GrainCalls>()).Jobs;
+        await EnqueueAsync("first");
+        var first = await _chores.UntilBegunAsync("first");
+        await EnqueueAsync("second");
+        _chores.Hurry("second");
+        var (running, queued) = (jobs.Get<Chore>("first").WaitAsync(Cancel), jobs.Get<Chore>("second").WaitAsync(Cancel));
+
+        var restart = await BeginRestartAsync();
+        var ended = await Assert.ThrowsAsync<OperationCanceledException>(() => queued.WaitAsync(TimeSpan.FromSeconds(10), Cancel));
+        first.Return();
+        var finished = await running.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        await restart;
+
+        Assert.Contains("after the restart", ended.Message, StringComparison.Ordinal);
+        Assert.Equal(JobStatus.Succeeded, finished.Status);
     }
 
     [Fact]
@@ -237,6 +274,9 @@ public sealed class ShutdownTests : IAsyncDisposable
         await _chores.UntilLoggedAsync("is interrupted");
     }
 
+    /// <summary>The client of a test host outlives a restart. This one ends with its node, as in an application.</summary>
+    private static ActorsClient ClientOfNode(GrainCalls calls) => new(calls, TimeProvider.System);
+
     private Task<JobHandle> EnqueueAsync(string id) => Client.Jobs.EnqueueAsync(new Chore(), new JobOptions { Id = id }, Cancel);
 
     private Task<CounterValue> CountAsync(string id)
@@ -271,10 +311,7 @@ public sealed class ShutdownTests : IAsyncDisposable
         {
             chores.Hurry("watching", "seen");
             await worker.RunAsync("watching", cancellationToken);
-
-            // The client of a test host outlives a restart. This one ends with its node, as in an application.
-            var actors = new ActorsClient(calls, TimeProvider.System);
-            await actors.Jobs.Get<Chore>("awaited").WaitAsync(cancellationToken);
+            await ClientOfNode(calls).Jobs.Get<Chore>("awaited").WaitAsync(cancellationToken);
             await worker.RunAsync("seen", cancellationToken);
         }
     }

@@ -52,27 +52,32 @@ public sealed class SuspectTests
         static bool IsPoison(string id) => id.StartsWith("poison", StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task After_two_crashes_a_long_job_holds_the_others_back_only_for_a_minute()
+    [Theory]
+    [InlineData(2, 2)]
+    [InlineData(3, 1)]
+    public async Task A_long_job_gets_company_after_a_minute_until_that_has_crashed_too(int crashes, int together)
     {
         await using var host = await ActorsTestHost.StartAsync(
             actors => _chores.AddTo(actors.AddJob<Worker, Chore>(job => job.Retry(attempts: 1))));
         foreach (var id in new[] { "a", "b" }) await host.Client.Jobs.EnqueueAsync(new Chore(id), new JobOptions { Id = id }, Cancel);
-        for (var crash = 0; crash < 2; crash++)
+        for (var crash = 1; crash <= crashes; crash++)
         {
-            await Eventually.HoldsAsync(() => _chores.Running.Count == 2);
+            await Eventually.HoldsAsync(() => _chores.Running.Count == 2, "both jobs run");
             var cutOff = _chores.Running;
             await host.RestartAsync(crash: true);
             cutOff.ForEach(run => run.Return());
             await host.AdvanceAsync(TimeSpan.FromSeconds(45));
+            if (crash == 1) continue;
+
+            await _chores.UntilLoggedAsync($"has run in {crash} processes that crashed");
+            await host.Client.Jobs.UntilCountAsync(JobStatus.Scheduled, 1);
+            await host.AdvanceAsync(TimeSpan.FromMinutes(3));
         }
 
-        await _chores.UntilLoggedAsync("has run in 2 processes that crashed");
-        await host.Client.Jobs.UntilCountAsync(JobStatus.Scheduled, 1);
-
-        await host.AdvanceAsync(TimeSpan.FromMinutes(1));
-
-        await Eventually.HoldsAsync(() => _chores.Running.Count == 2, "both jobs run");
+        await Task.Delay(TimeSpan.FromMilliseconds(500), Cancel);
+        await Eventually.HoldsAsync(() => _chores.Running.Count >= together, $"{together} jobs run");
+        Assert.Equal(together, _chores.Running.Count);
+        _chores.Hurry("a", "b");
         _chores.Running.ForEach(run => run.Return());
     }
 }

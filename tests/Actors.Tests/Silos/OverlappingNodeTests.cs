@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Actors.Cli.Store;
+using Actors.Hosting;
 using Actors.Jobs;
 using Actors.Testing;
 using Actors.Tests.Storage;
@@ -78,6 +79,21 @@ public sealed class OverlappingNodeTests(SharedPostgres postgres)
         await old.StopAsync(Cancel);
     }
 
+    [Fact]
+    public async Task The_data_folder_of_an_image_is_no_unknown_setting()
+    {
+        var address = await postgres.CreateDatabaseAsync(Cancel);
+        await using var old = await StartAsync(address);
+        await using var next = await StartAsync(address, "Actors:Data=no-such-folder", "Actors:Date=today");
+
+        var unknown = next.Services.GetFakeLogCollector().GetSnapshot()
+            .Where(record => record.Category == typeof(UnknownSettings).FullName);
+
+        Assert.StartsWith("Unknown setting Actors:Date.", Assert.Single(unknown).Message, StringComparison.Ordinal);
+        await next.StopAsync(Cancel);
+        await old.StopAsync(Cancel);
+    }
+
     private static async Task<string> DoctorAsync(WebApplication node)
     {
         using var http = new HttpClient();
@@ -91,7 +107,7 @@ public sealed class OverlappingNodeTests(SharedPostgres postgres)
     {
         var builder = WebApplication.CreateBuilder(
             [$"Actors:Http:Urls=http://127.0.0.1:{LoopbackPorts.Next()}", "Actors:Sagas:Lease=1s", .. settings]);
-        builder.Logging.ClearProviders();
+        builder.Logging.ClearProviders().AddFakeLogging();
         builder.Services.AddSingleton(_begins);
         builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgres(address).AddJob<OverlapJob>());
         var application = builder.Build();

@@ -92,7 +92,11 @@ internal sealed class SagaGrain(
         var isJob = Committer.Saga?.Rules.WaitsInQueue ?? registry.Jobs.Find(Definition) is not null;
         if (isJob) BecomeJob();
 
-        _drain = new StepDrain(siloDrain, () => Committer.Saga, MoveTo) { OnSignalled = () => Driver.Signal() };
+        _drain = new StepDrain(siloDrain, () => Committer.Saga, MoveTo)
+        {
+            OnSignalled = () => Driver.Signal(),
+            OnLateMethod = log.HoldsStop,
+        };
         var sender = new StepSender(this, Committer.Round, transport.TimeOf(Key), transport.LimitsOf(Key))
         {
             OnLateException = log.ThrewLate,

@@ -87,6 +87,8 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         else new JobLog(saga.Definition, key.Key, logger).CutOff();
     }
 
+    internal void HoldsStop(string? step) => LogHoldsStop(key, step);
+
     internal void NotStored(SagaState saga, Exception fault)
     {
         using var scope = BeginScope(saga, saga.Step ?? "");
@@ -130,6 +132,11 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         Message = "Saga '{Key}': step '{Step}' is interrupted, because its silo stops. It will be repeated. "
             + "To let such steps finish, raise the host's ShutdownTimeout.")]
     private partial void LogCutOff(RecordKey key, string? step);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Saga '{Key}': the stop waits for the method of step '{Step}', which has outlived its timeout. Let it end on its token.")]
+    private partial void LogHoldsStop(RecordKey key, string? step);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -21,6 +21,9 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     /// <summary>Is called on another thread if a round still runs when the time for it is over.</summary>
     internal Action OnSignalled { get; init; } = static () => { };
 
+    /// <summary>Is called with the name of a step whose method has outlived its timeout, and still runs when the stop begins.</summary>
+    internal Action<string?> OnLateMethod { get; init; } = static _ => { };
+
     /// <summary>Whether the current round has a method or a request.</summary>
     internal bool IsInRound => _work is not null;
 
@@ -58,7 +61,13 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     }
 
     /// <summary>Lets the silo's stop wait for a method that its saga no longer waits for.</summary>
-    internal void NoteAbandoned(Task method) => _ = LeaveAfterAsync(silo.Shutdown.EnterWork(), method);
+    internal void NoteAbandoned(Task method)
+    {
+        _ = LeaveAfterAsync(silo.Shutdown.EnterWork(), method);
+
+        // During the stop, the timeout or the interruption has just been logged.
+        if (!HasBegun) _ = LeaveAfterAsync(WarnAtStop(OnLateMethod, saga()?.Step, silo.Shutdown.Begun), method);
+    }
 
     /// <summary>Waits for the interrupted calls until the silo gives up. Returns how long they can still run after that.</summary>
     internal async Task<TimeSpan> WaitForInterruptedAsync()
@@ -94,6 +103,10 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     }
 
     public void Dispose() => EndRound(duties: null);
+
+    /// <summary>It is static, so that a method that hangs does not keep its activation in memory.</summary>
+    private static CancellationTokenRegistration WarnAtStop(Action<string?> warn, string? step, CancellationToken begun)
+        => begun.UnsafeRegister(_ => warn(step), state: null);
 
     private static async Task LeaveAfterAsync(IDisposable work, Task awaited)
     {
