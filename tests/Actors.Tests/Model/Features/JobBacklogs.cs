@@ -39,7 +39,9 @@ internal sealed class JobBacklogs : Feature
         {
             var job = new Expected(name, World.NewName("queued"), account.Id, World.Now + (delay ?? TimeSpan.Zero));
             _open.Add(job);
-            if (index == choice % 7) World.Host.LoseReply(job.Id);
+
+            // A lost reply also hits the other writes of its commit. If one of them starts a job, that job is passed.
+            if (!checksOrder && index == choice % 7) World.Host.LoseReply(job.Id);
             await Client.Jobs.EnqueueAsync(input, new JobOptions { Id = job.Id, Delay = delay });
         }
 
