@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Actors.Jobs;
+using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
@@ -24,6 +25,17 @@ public sealed class JobExamples
         builder.Services.AddActorsOutbox<AppDb>();
 
         Assert.Contains(builder.Services, service => service.ServiceType == typeof(SendMail) && service.Lifetime == ServiceLifetime.Scoped);
+    }
+
+    [Fact]
+    public void The_first_page_keeps_its_job_in_PostgreSQL()
+    {
+        var builder = WebApplication.CreateBuilder();
+        var connectionString = "Host=db;Database=app";
+        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJob<SendMail>().UsePostgres(connectionString));
+
+        Assert.Contains(builder.Services, service => service.ServiceType == typeof(SendMail));
+        Assert.Single(builder.Services, service => service.ServiceType == typeof(IRecordDatabase));
     }
 
     [Fact]

@@ -13,20 +13,20 @@ public sealed class SettingsFilesTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Theory]
-    [InlineData($"Host=127.0.0.1;Port=1;Username=actors;Password={Secret}", "PostgreSQL at 127.0.0.1:1")]
-    [InlineData($"Host=127.0.0.1;Port=1;Username=actors;Pasword={Secret}", "pasword")]
-    [InlineData(Secret, "connection string")]
-    public async Task A_connection_string_is_read_from_its_file_and_its_password_is_never_shown(string text, string fault)
+    [InlineData($"Host=127.0.0.1;Port=1;Username=actors;Password={Secret}", "PostgreSQL at 127.0.0.1:1", 3)]
+    [InlineData($"Host=127.0.0.1;Port=1;Username=actors;Pasword={Secret}", "pasword", 2)]
+    [InlineData(Secret, "connection string", 2)]
+    public async Task A_connection_string_is_read_from_its_file_and_its_password_is_never_shown(string text, string fault, int exitCode)
     {
         await File.WriteAllTextAsync(_file, $"{text}\n", Cancel);
-        var output = await FailAsync(new()
+        var settings = new Dictionary<string, string>
         {
             ["ConnectionStrings__actors_postgres_FILE"] = _file,
             ["Actors:Storage:Provider"] = "Postgres",
             ["Actors:Storage:StartTimeout"] = "00:00:00",
             ["Logging:LogLevel:Default"] = "Debug",
-        });
-        Assert.Contains(fault, output, StringComparison.OrdinalIgnoreCase);
+        };
+        Assert.Contains(fault, await FailAsync(settings, exitCode), StringComparison.OrdinalIgnoreCase);
     }
 
     [Fact]
@@ -66,11 +66,11 @@ public sealed class SettingsFilesTests : IDisposable
     }
 
     /// <summary>Starts a silo that cannot start, and returns what it prints.</summary>
-    private static async Task<string> FailAsync(Dictionary<string, string> settings)
+    private static async Task<string> FailAsync(Dictionary<string, string> settings, int exitCode = 2)
     {
         await using var silo = NodeProcess.Silo(settings);
         silo.Launch();
-        Assert.Equal(2, await silo.EndAsync(Cancel));
+        Assert.Equal(exitCode, await silo.EndAsync(Cancel));
         Assert.DoesNotContain(Secret, silo.Output, StringComparison.Ordinal);
         return silo.Output;
     }

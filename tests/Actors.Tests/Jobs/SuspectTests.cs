@@ -2,6 +2,7 @@ using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Jobs.Chores;
 
 namespace Actors.Tests.Jobs;
@@ -43,10 +44,17 @@ public sealed class SuspectTests
             var crashes = running.Exists(run => IsPoison(run.Id));
             if (crashes) await host.RestartAsync(crash: true);
             running.ForEach(run => run.Return());
-            if (crashes) await host.AdvanceAsync(TimeSpan.FromMinutes(2));
+            if (crashes) await LetLeasesExpireAsync();
             var unfinished = await host.Client.Sagas.CountAsync(new ListSagas { Statuses = [SagaStatus.Running] }, Cancel);
             var jobs = await host.Client.Jobs.ListAsync(new ListJobs(), Cancel);
             return unfinished == 0 && jobs.Items.All(job => job.Status is JobStatus.Succeeded or JobStatus.Failed);
+        }
+
+        // AdvanceAsync would wait until nothing is due. A step that is set aside stays due until this test ends the seat's holder.
+        Task LetLeasesExpireAsync()
+        {
+            ((TestClock)host.Services.GetRequiredService<TimeProvider>()).Advance(TimeSpan.FromMinutes(2));
+            return host.Services.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Eventually.DefaultTimeout, Cancel);
         }
 
         static bool IsPoison(string id) => id.StartsWith("poison", StringComparison.Ordinal);
