@@ -45,7 +45,7 @@ internal sealed class StoryJobs(Gates gates)
         .AddJob<StoryJobs, Ping>(job => job.Retry(attempts: 2, TimeSpan.FromSeconds(20)))
         .AddJob<StoryJobs, Reminder>(job => job.Retry(attempts: 2, TimeSpan.FromDays(30)))
         .AddJob<StoryJobs, Render>(job => job.ConcurrencyMax(1))
-        .AddJob<StoryJobs, Newsletter>(job => job.RateLimit("newsletters", perSecond: sendsSlowly ? 1 : 10))
+        .AddJob<StoryJobs, Newsletter>(job => LimitNewsletters(job, sendsSlowly))
         .AddJob<StoryJobs, Import>(job => job.Hold(x => $"import-{x.Input.Gate}"));
 
     public async Task RunAsync(Export input, JobContext job, CancellationToken cancellationToken)
@@ -78,6 +78,14 @@ internal sealed class StoryJobs(Gates gates)
     {
         await gates.CountAttemptAsync(input.Gate, job, cancellationToken);
         await gates.WaitAsync(input.Gate, cancellationToken);
+    }
+
+    private static void LimitNewsletters(JobBuilder<Newsletter> job, bool sendsSlowly)
+    {
+        job.RateLimit("newsletters", perSecond: sendsSlowly ? 1 : 10);
+
+        // The rate alone lets the next one begin after seconds. On a busy machine, the kill would then cut off more than one.
+        if (sendsSlowly) job.ConcurrencyMax(1);
     }
 
     private async Task FailOnceAsync(string gate, JobContext job, CancellationToken cancellationToken)
