@@ -21,7 +21,11 @@ public sealed class ReleasedDefaultsTests(EarlierHost host)
         var found = await host.PassUntilAsync(saga, TimeSpan.FromMinutes(1), one => one.IsFinal);
 
         Assert.Equal(SagaStatus.Compensated, found.Status);
-        Assert.Equal([.. Enumerable.Repeat("charge", 10), "refund"], host.Methods.CallsOf(saga.Id));
+        Assert.Equal([.. Enumerable.Repeat("charge", 10), "refund"], host.Methods.CallsOf(saga.Id).Take(11));
+
+        // A jump of the clock can make the undo time out, which is then repeated with its key.
+        Assert.All(host.Methods.CallsOf(saga.Id).Skip(11), name => Assert.Equal("refund", name));
+        Assert.Single(host.Methods.KeysOf(saga.Id, "refund").Distinct());
     }
 
     [Fact]
