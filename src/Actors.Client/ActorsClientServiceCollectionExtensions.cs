@@ -2,6 +2,7 @@ using Actors;
 using Actors.Calls;
 using Actors.Cluster;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.RateLimits;
 using Actors.Sessions;
 using Actors.Telemetry;
@@ -34,6 +35,7 @@ public static class ActorsClientServiceCollectionExtensions
         OrleansPlace.AddTo(services);
         services.TryAddSingleton(CreateCalls);
         services.TryAddSingleton<ActorsClient>();
+        services.TryAddSingleton<IJobs, ClientJobs>();
         services.TryAddSingleton<BackgroundBudget>();
         services.TryAddSingleton<HostShutdown>();
         services.AddHostedService(provider => provider.GetRequiredService<HostShutdown>());

@@ -31,6 +31,7 @@ public static class ActorsJobDbContextExtensions
         LostValues.Refuse(input);
         RequireKey(context, input);
         var message = Messages.Job(job, hasGeneratedId: options?.Id is null, dropIfEnqueued);
+        if (writer.IsForUnitTest) UnitTestJobs.KeepOptions(message, options);
         writer.CheckAndAdd(context, message);
 
         // In the retry of an execution strategy, the message has taken the id of the job that it repeats.
@@ -57,6 +58,27 @@ public static class ActorsJobDbContextExtensions
     {
         Messages.Require(JobRequest.ValidateInputType(typeof(TInput)));
         OutboxWriter.Of(context).CheckAndAdd(context, Messages.CancelJob(JobAttribute.NameOf(typeof(TInput)), id, reason));
+    }
+
+    /// <summary>
+    /// Returns the jobs that a unit test has saved in the context's database, in the order of their <c>Enqueue</c>. Nothing runs them, so
+    /// each call is listed, even if its id repeats that of another.
+    /// </summary>
+    /// <typeparam name="TInput">The type of the jobs' input.</typeparam>
+    /// <param name="context">A context that belongs to no host, on SQLite in memory or on EF Core's in-memory provider.</param>
+    /// <exception cref="InvalidOperationException">The context has an outbox, which delivers its jobs.</exception>
+    /// <example>
+    /// <code>
+    /// var job = Assert.Single(db.GetEnqueuedJobs&lt;Letter&gt;());
+    /// </code>
+    /// </example>
+    public static IReadOnlyList<EnqueuedJob<TInput>> GetEnqueuedJobs<TInput>(this DbContext context)
+        where TInput : class
+    {
+        Messages.Require(JobRequest.ValidateInputType(typeof(TInput)));
+        if (OutboxWriter.Of(context).IsForUnitTest) return UnitTestJobs.Read<TInput>(context);
+        throw new InvalidOperationException(
+            $"This {context.GetType().Name} has an outbox, which delivers its jobs. Call SettleAsync, and then actors.Jobs.ListAsync.");
     }
 
     /// <summary>The input is copied now, so the job would not get a key that the save generates.</summary>

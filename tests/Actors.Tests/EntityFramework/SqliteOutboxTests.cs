@@ -88,7 +88,7 @@ public sealed class SqliteOutboxTests(SqliteBooks app) : OutboxSpec(app)
     [Fact]
     public void A_context_that_has_no_relay_takes_no_messages()
     {
-        using var books = new Books(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").Options);
+        using var books = new Books(new DbContextOptionsBuilder().UseSqlite("Data Source=never-opened.db").Options);
 
         var refusal = Assert.Throws<ActorsSetupException>(() => books.StartSaga("id", new Claim("a")));
 

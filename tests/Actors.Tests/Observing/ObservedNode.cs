@@ -20,7 +20,7 @@ public sealed class ObservedNode : SharedHost
         => _reads.Where(read => read.Key.StartsWith(prefix, StringComparison.Ordinal)).Sum(read => read.Value);
 
     protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(actors => actors
-        .AddEntity<Basket>().AddSaga<Meal>()
+        .AddEntity<Basket>().AddSaga<Meal>().AddJob<OwnEndpointTests.Exporter>()
         .Services.AddSingleton<IRecordDatabase>(services => new Counting(services.GetRequiredService<TimeProvider>(), _reads)));
 
     private sealed class Counting(TimeProvider time, ConcurrentDictionary<string, int> reads) : DatabaseDecorator(new MemoryDatabase(time))

@@ -1,5 +1,6 @@
 using System.Net;
 using Actors.Feed;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
@@ -45,6 +46,22 @@ public sealed class OwnEndpointTests(ObservedNode node) : IClassFixture<Observed
         Assert.False(await seen.MoveAsync());
         using var again = await _http.OpenAsync("/meals/whole", last.EventId);
         Assert.Equal(HttpStatusCode.NoContent, again.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_job_is_followed_from_before_it_exists_through_its_progress_to_its_end()
+    {
+        await StartAsync();
+        await using var seen = await _http.FollowAsync("/exports/whole/progress");
+        Assert.Equal("absent", (await seen.NextAsync()).EventType);
+
+        var export = await Client.Jobs.EnqueueAsync(new Export(), new JobOptions { Id = "whole" }, Cancel);
+        var last = await seen.NextAsync();
+        while (last.Data != "Running 50") last = await seen.NextAsync();
+        await export.CancelAsync(cancellationToken: Cancel);
+        while (!last.Data.StartsWith("Cancelled", StringComparison.Ordinal)) last = await seen.NextAsync();
+
+        Assert.False(await seen.MoveAsync());
     }
 
     [Fact]
@@ -194,6 +211,8 @@ public sealed class OwnEndpointTests(ObservedNode node) : IClassFixture<Observed
         _app.MapGet("/meals/{id}", (string id) => Client.Sagas.Get<Meal>(id).ToServerSentEvents(saga => $"{saga.Status}"));
         _app.MapGet("/baskets/{id}", (string id)
             => Client.Entities.Get<Basket>(id).ToServerSentEvents(basket => new { ItemCount = basket?.State.Items ?? 0 }));
+        _app.MapGet("/exports/{id}/progress", (string id, ActorsClient actors)
+            => actors.Jobs.Get<Export>(id).ToServerSentEvents(job => $"{job.Status} {job.Progress?.Percent}"));
         _app.MapGet("/lines", () => Client.Entities.Get<Basket>("lines").ToServerSentEvents(_ => "a\n\nb\r\n c\rid: 7"));
         _app.MapGet("/unknown", () => Client.Sagas.Get("unknown", "a").ToServerSentEvents(saga => saga.Id));
         _app.MapGet("/outage", () => new LiveResult<string, string>("outage", JoinDuringOutage, text => text));
@@ -204,6 +223,17 @@ public sealed class OwnEndpointTests(ObservedNode node) : IClassFixture<Observed
 
     private static Observer<string> JoinDuringOutage(long? seenVersion)
         => throw new ActorsException(new Refusal(ActorsErrorCode.Unavailable, "No silo answers."));
+
+    internal sealed record Export;
+
+    internal sealed class Exporter : IJob<Export>
+    {
+        public Task RunAsync(Export input, JobContext job, CancellationToken cancellationToken)
+        {
+            job.ReportProgress(50);
+            return Task.Delay(Timeout.Infinite, cancellationToken);
+        }
+    }
 
     private sealed class BufferingBody() : StreamResponseBodyFeature(Stream.Null)
     {

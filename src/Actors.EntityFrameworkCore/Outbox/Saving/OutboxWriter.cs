@@ -3,19 +3,24 @@ using Actors.Entities;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Adds messages to the contexts of one type.</summary>
-/// <param name="shards">The tables that the relay reads.</param>
-/// <param name="cipher">Encrypts secrets.</param>
+/// <param name="shards">The tables that the relay reads; null in a unit test, which has no relay.</param>
+/// <param name="cipher">Encrypts secrets; null in a unit test.</param>
 /// <param name="time">The clock.</param>
 /// <param name="silo">Returns the targets of this process; null if it is no silo.</param>
 /// <param name="logger">The outbox's log.</param>
 internal sealed partial class OutboxWriter(
-    IOutboxShards shards, MessageCipher cipher, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
+    IOutboxShards? shards, MessageCipher? cipher, TimeProvider time, Func<ILocalTargets?> silo, ILogger logger)
 {
+    private static readonly OutboxWriter OfUnitTests =
+        new(shards: null, cipher: null, TimeProvider.System, () => null, NullLogger.Instance);
+
     private int _hasWarnedOfOrder;
 
     /// <summary>Checks the inputs and signals of sagas.</summary>
@@ -23,17 +28,26 @@ internal sealed partial class OutboxWriter(
 
     internal DateTimeOffset Now => time.GetUtcNow();
 
+    /// <summary>Whether the messages stay in their table, for the test to read.</summary>
+    internal bool IsForUnitTest => shards is null;
+
     internal static OutboxWriter Of(DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
         if (FindGuard(context) is { } guard) return guard.Writer;
 
+        if (FindWithoutInterceptors(context)?.Writer is { } writer)
+        {
+            writer.WarnOfOrder(context);
+            return writer;
+        }
+
+        if (IsInUnitTest(context)) return OfUnitTests;
+
         var name = context.GetType().Name;
-        var writer = FindWithoutInterceptors(context)?.Writer ?? throw new ActorsSetupException(
+        throw new ActorsSetupException(
             $"Nothing would deliver the messages of this {name}. Call services.AddActorsOutbox<{name}>(), give it a constructor that takes "
-            + $"DbContextOptions<{name}>, and get it from the application's services.");
-        writer.WarnOfOrder(context);
-        return writer;
+            + $"DbContextOptions<{name}>, and get it from the application's services. In a test without a host, use a database in memory.");
     }
 
     /// <summary>Adds a message to a class. If this process is a silo, it must have that class.</summary>
@@ -47,7 +61,7 @@ internal sealed partial class OutboxWriter(
     {
         MessageMetadata.Capture(context, message);
         var hasGuard = FindGuard(context) is not null;
-        var shard = shards.FindForMessage(context, isGuarded: hasGuard && context.Database.IsRelational());
+        var shard = shards?.FindForMessage(context, isGuarded: hasGuard && context.Database.IsRelational());
         shard?.RequireReach(context);
         var now = Now;
         message.Id = Guid.CreateVersion7();
@@ -65,9 +79,10 @@ internal sealed partial class OutboxWriter(
         if (admission == Admission.EqualsCommitted) LogRepeatAfterCommit(logger, message.Target);
         if (admission == Admission.Repeat) LogRepeat(logger, message.Id, message.Target);
 
-        cipher.Encrypt(message);
+        cipher?.Encrypt(message);
         var entry = context.Add(message);
-        if (entry.Property(added => added.Sequence).IsTemporary || shard?.Database.Reach == DatabaseReach.InMemory) return;
+        var isInMemory = IsForUnitTest || shard?.Database.Reach == DatabaseReach.InMemory;
+        if (entry.Property(added => added.Sequence).IsTemporary || isInMemory) return;
 
         entry.State = EntityState.Detached;
         throw new ActorsSetupException(
@@ -77,6 +92,13 @@ internal sealed partial class OutboxWriter(
 
     private static CoreOptionsExtension? OptionsOf(DbContext context)
         => context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
+
+    /// <summary>An application has a host, or a database that outlives it. Either one is enough to notice a forgotten outbox.</summary>
+    private static bool IsInUnitTest(DbContext context)
+    {
+        var hasHost = OptionsOf(context)?.ApplicationServiceProvider?.GetService(typeof(IHostApplicationLifetime)) is not null;
+        return !hasHost && DatabaseFacts.IsInMemory(context);
+    }
 
     private static DatabaseGuard? FindGuard(DbContext context)
         => OptionsOf(context)?.Interceptors?.OfType<DatabaseGuard>().FirstOrDefault();

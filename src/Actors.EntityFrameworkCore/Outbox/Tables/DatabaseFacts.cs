@@ -33,6 +33,14 @@ internal sealed record DatabaseFacts(DatabaseReach Reach, object Identity, bool 
         return IsPrivate(context, connection) ? connection : DatabaseAddress.Of(context);
     }
 
+    /// <summary>Whether the database ends with this process.</summary>
+    internal static bool IsInMemory(DbContext context) => Providers.Of(context) switch
+    {
+        Provider.InMemory => true,
+        Provider.Sqlite => IsInMemory(context, context.Database.GetDbConnection()),
+        _ => false,
+    };
+
     private static DatabaseReach ReachOf(DbContext one, bool isShared)
     {
         if (Providers.Of(one) == Provider.InMemory) return DatabaseReach.InMemory;

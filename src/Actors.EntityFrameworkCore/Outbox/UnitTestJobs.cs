@@ -1,0 +1,49 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Actors.Jobs;
+using Actors.Sagas;
+using Microsoft.EntityFrameworkCore;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>
+/// Reads the jobs of a unit test from the outbox's table. So a rollback or a forgotten save shows none, and another context sees them too.
+/// </summary>
+internal static class UnitTestJobs
+{
+    private const string CallMember = "call";
+
+    private static long s_calls;
+
+    /// <summary>Adds a member to the body of a job's message, which otherwise has only the time that results from the options.</summary>
+    internal static void KeepOptions(OutboxMessage message, JobOptions? options)
+    {
+        var call = new Call(Interlocked.Increment(ref s_calls), options ?? new JobOptions());
+        var body = JsonNode.Parse(message.Body)!;
+        body[CallMember] = JsonSerializer.SerializeToNode(call);
+        message.Body = body.ToJsonString();
+    }
+
+    internal static List<EnqueuedJob<TInput>> Read<TInput>(DbContext context)
+        where TInput : class
+    {
+        OutboxTable.RequireInModel(context);
+        var kind = SagaKeys.Kind(JobAttribute.NameOf(typeof(TInput)));
+        var messages = context.Set<OutboxMessage>().IgnoreQueryFilters().AsNoTracking().ToList().FindAll(message => message.Kind == kind);
+        var cancellations = messages.Where(message => message.Type == MessageType.CancelJob).ToLookup(message => message.Target);
+        var jobs = from message in messages
+                   where message.IsJob
+                   let call = JsonNode.Parse(message.Body)![CallMember].Deserialize<Call>() ?? new Call(Number: 0, new JobOptions())
+                   let input = ActorsJson.ReadStored<TInput>(Messages.ReadJob(message).Input)
+                   let caller = MessageMetadata.Read(message)?.Context ?? ActorsContext.Empty
+                   let isCancelled = cancellations[message.Target].Any(cancellation => cancellation.Sequence > message.Sequence)
+                   orderby call.Number
+                   select new EnqueuedJob<TInput>(message.Key, input, call.Options, caller, isCancelled);
+        return [.. jobs];
+    }
+
+    /// <summary>One call of <c>Enqueue</c>.</summary>
+    /// <param name="Number">Orders the calls. EF Core inserts the rows of one save in any order.</param>
+    /// <param name="Options">Its options.</param>
+    private sealed record Call(long Number, JobOptions Options);
+}
