@@ -106,6 +106,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         v1.MapEntities();
         v1.MapFeed();
         v1.MapJobs();
+        v1.MapJobPauses();
         essential.MapLeaders();
         essential.MapLocks();
         essential.MapOutboxes();

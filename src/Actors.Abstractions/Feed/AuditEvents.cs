@@ -12,6 +12,7 @@ public static class AuditEvents
     public static ImmutableArray<string> Types { get; } =
     [
         "event-retried", "event-skipped",
+        "job-class-paused", "job-class-resumed",
         "leader-broken", "leader-handover-requested", "leader-policy-set",
         "lock-broken", "lock-permits-set", "lock-revoke-requested",
         "purge-completed",

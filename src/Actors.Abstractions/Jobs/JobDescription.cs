@@ -47,7 +47,10 @@ public sealed record JobDescription
     [Id(9)]
     public int Attempts { get; init; }
 
-    /// <summary>When the job is tried next; null if it waits for no time, or only for a few seconds.</summary>
+    /// <summary>
+    /// When the job is tried next; null if it waits for no time. For a job that is retrying, the time has passed while that attempt
+    /// waits for a limit, or runs.
+    /// </summary>
     [Id(10)]
     public DateTimeOffset? NextAttemptAt { get; init; }
 
@@ -62,6 +65,14 @@ public sealed record JobDescription
     /// <summary>Whether a purge has erased the job's input, context, error and tags.</summary>
     [Id(13)]
     public bool IsPurged { get; init; }
+
+    /// <summary>The last five attempts that have failed, the oldest first. Empty in a list, and once the job has succeeded.</summary>
+    [Id(15)]
+    public ImmutableArray<JobAttempt> FailedAttempts { get; init; } = [];
+
+    /// <summary>The stack trace of the last of <see cref="FailedAttempts"/>, cut to 6,000 characters; null if it threw nothing.</summary>
+    [Id(16)]
+    public string? StackTrace { get; init; }
 
     /// <summary>Whether the job has succeeded or was cancelled. A job that has failed can still be retried.</summary>
     public bool IsFinal => Status is JobStatus.Succeeded or JobStatus.Cancelled;
@@ -86,6 +97,8 @@ public sealed record JobDescription
         NextAttemptAt = saga.NextAttemptAt,
         Error = saga.Error is { } error ? new JobError(error.Code, error.Detail) : null,
         Progress = saga.Progress,
+        FailedAttempts = saga.FailedAttempts ?? [],
+        StackTrace = saga.StackTrace,
         IsPurged = saga.IsPurged,
         Version = saga.Version,
     };
@@ -118,9 +131,30 @@ public enum JobStatus
 
 /// <summary>Why a job has not succeeded.</summary>
 /// <param name="Code">A stable code, such as "call-failed" for an exception, "timeout" or "cancelled".</param>
-/// <param name="Detail">A message. For an exception, its type and message. The log has its stack trace.</param>
+/// <param name="Detail">A message. For an exception, its type and message.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Jobs.JobError")]
 public sealed record JobError([property: Id(0)] string Code, [property: Id(1)] string Detail);
+
+/// <summary>An attempt of a job that has failed.</summary>
+[GenerateSerializer, Immutable, Alias("Actors.Jobs.JobAttempt")]
+public sealed record JobAttempt
+{
+    /// <summary>Its <see cref="JobContext.Attempt"/>. An operator's retry begins with 1 again.</summary>
+    [Id(0)]
+    public required int Number { get; init; }
+
+    /// <summary>When it failed, by the database's clock.</summary>
+    [Id(1)]
+    public required DateTimeOffset At { get; init; }
+
+    /// <summary>A stable code, such as "call-failed" for an exception, or "timeout".</summary>
+    [Id(2)]
+    public required string Code { get; init; }
+
+    /// <summary>A message. For an exception, its type and message.</summary>
+    [Id(3)]
+    public required string Detail { get; init; }
+}
 
 /// <summary>How far a job is.</summary>
 /// <param name="Percent">0 to 100.</param>

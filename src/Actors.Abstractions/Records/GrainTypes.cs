@@ -21,6 +21,12 @@ public static class GrainTypes
     /// <summary>Reads events.</summary>
     public const string Feed = "feed";
 
+    /// <summary>The pause of a class of jobs.</summary>
+    internal const string JobClass = "job-class";
+
+    /// <summary>Lists the pauses of classes of jobs.</summary>
+    internal const string JobPauseIndex = "job-pause-index";
+
     /// <summary>A lock.</summary>
     public const string Lock = "lock";
 

@@ -164,6 +164,14 @@ public sealed record SagaDescription
     [Id(74)]
     internal long? JobRevision { get; init; }
 
+    /// <summary>The last failed attempts of a job; null if it has none, and in a list.</summary>
+    [Id(80)]
+    internal ImmutableArray<JobAttempt>? FailedAttempts { get; init; }
+
+    /// <summary>The stack trace of a job's last failed attempt; null if it has none, and in a list.</summary>
+    [Id(81)]
+    internal string? StackTrace { get; init; }
+
     /// <summary>The locks that the saga holds or waits for.</summary>
     public ImmutableArray<SagaLock> Locks
     {

@@ -35,7 +35,7 @@ internal static class JobVerbs
             Items = "items",
         },
         new("count", "Counts jobs by status.", "GET /jobs/count", Filters),
-        new("get", "Shows a job with its input, context, progress and error.", "GET /jobs/{NAME}/{ID}") { View = Show },
+        new("get", "Shows a job with its input, context, progress, error and failed attempts.", "GET /jobs/{NAME}/{ID}") { View = Show },
         new(
             "enqueue",
             "Enqueues a job. Can be repeated with the same input.",
@@ -45,7 +45,7 @@ internal static class JobVerbs
             new(Words, "tags", "Its tags, separated by spaces."))
         {
             Json = "input",
-            View = Show,
+            View = ShowBriefly,
         },
         new(
             "retry",
@@ -55,12 +55,24 @@ internal static class JobVerbs
             Why,
             Version)
         {
-            View = Show,
+            View = ShowBriefly,
         },
         new("cancel", "Cancels a job. If it runs, its token is signalled.", "POST /jobs/{NAME}/{ID}/actions/cancel", Why, Version)
         {
-            View = Show,
-        });
+            View = ShowBriefly,
+        },
+        new("pause", "Pauses all jobs with a name. Attempts that have begun finish.", "POST /job-classes/{NAME}/actions/pause", Why),
+        new("resume", "Ends the pause of the jobs with a name.", "POST /job-classes/{NAME}/actions/resume", Why));
+
+    /// <summary>The answer to an action leaves out the failures before it.</summary>
+    private static JsonNode ShowBriefly(JsonNode answer)
+    {
+        if (Show(answer) is not JsonObject job) return answer;
+
+        job.Remove("failedAttempts");
+        job.Remove("stackTrace");
+        return job;
+    }
 
     /// <summary>Puts the error and the progress on one line each, without JSON's escapes.</summary>
     private static JsonNode Show(JsonNode answer)

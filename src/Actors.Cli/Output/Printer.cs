@@ -42,9 +42,10 @@ internal sealed class Printer(bool json, Times times = Times.Relative, params in
         {
             if (value is null or JsonArray { Count: 0 } or JsonObject { Count: 0 }) continue;
             if (value is JsonArray { } items && items[0] is JsonObject && ColumnsOf(items).Count > 0) blocks.Add((name, TableOf(items)));
+            else if (name == "stackTrace") blocks.Add((name, LinesOf($"{value}")));
             else if (value is not JsonObject) AddField(name, Cell.Of([value], Times.Both));
             else if (value.ToJsonString(Cell.Line) is { Length: <= InlineMax } line) AddField(name, Cell.Clean(line));
-            else blocks.Add((name, new Text(string.Join('\n', value.ToJsonString(Cell.Block).Split('\n').Select(Cell.Clean)))));
+            else blocks.Add((name, LinesOf(value.ToJsonString(Cell.Block))));
         }
 
         Render(fields);
@@ -78,6 +79,9 @@ internal sealed class Printer(bool json, Times times = Times.Relative, params in
         foreach (var row in rows) table.AddRow(row.Select(cell => new Text(cell)));
         Render(table);
     }
+
+    private static Text LinesOf(string text)
+        => new(string.Join('\n', text.Split(["\r\n", "\n"], StringSplitOptions.None).Select(Cell.Clean)));
 
     private static List<string> ColumnsOf(JsonArray items)
     {

@@ -12,6 +12,8 @@ public sealed class JobClient
 
     internal JobClient(SagaClient sagas, TimeProvider time) => (_sagas, _time) = (sagas, time);
 
+    internal JobPauseClient Pauses => field ??= new JobPauseClient(_sagas.Calls);
+
     /// <summary>Enqueues the job of an input. Returns when that is durable. To commit it with your rows, use <c>db.Enqueue</c>.</summary>
     /// <remarks>A repeat throws if the first job was cancelled, or has another input, context or <c>At</c>.</remarks>
     /// <param name="input">The input. In a cluster, the job waits for a silo that has its class.</param>
@@ -76,6 +78,30 @@ public sealed class JobClient
         var counts = await _sagas.CountByStatusAsync(Read(request), cancellationToken).ConfigureAwait(false);
         return counts.ToImmutableSortedDictionary(count => count.JobStatus ?? throw NotUpgraded(), count => count.Count);
     }
+
+    /// <summary>
+    /// Pauses all jobs with a name, until <see cref="ResumeAsync"/>. It takes about a second. After that, no silo begins an attempt.
+    /// Attempts that have begun finish. The jobs can still be enqueued and cancelled, and their wait uses no attempt.
+    /// </summary>
+    /// <param name="name">The name of the jobs, such as "letter".</param>
+    /// <param name="reason">Why, in at most 500 characters. A repeat keeps the reason of the first pause.</param>
+    /// <param name="cancellationToken">Stops waiting. The jobs may still be paused.</param>
+    /// <exception cref="ActorsException">
+    /// No silo has the class, and no job has the name (<see cref="ActorsErrorCode.UnknownSagaDefinition"/>), a silo of an earlier release
+    /// would ignore the pause (<see cref="ActorsErrorCode.SagaActionConflict"/>), the arguments are invalid, or the call failed.
+    /// </exception>
+    public Task PauseAsync(string name, string? reason = null, CancellationToken cancellationToken = default)
+        => Pauses.PauseAsync(name, reason, cancellationToken);
+
+    /// <summary>Ends the pause of the jobs with a name, if they have one. It takes about a second.</summary>
+    /// <param name="name">The name of the jobs, such as "letter".</param>
+    /// <param name="reason">Why, in at most 500 characters, for the audit event.</param>
+    /// <param name="cancellationToken">Stops waiting. The jobs may still be resumed.</param>
+    /// <exception cref="ActorsException">
+    /// The name is unknown (<see cref="ActorsErrorCode.UnknownSagaDefinition"/>), the arguments are invalid, or the call failed.
+    /// </exception>
+    public Task ResumeAsync(string name, string? reason = null, CancellationToken cancellationToken = default)
+        => Pauses.ResumeAsync(name, reason, cancellationToken);
 
     /// <param name="request">The job.</param>
     /// <param name="at">The time that the caller has named, or null. A delay gives another time in each repeat.</param>

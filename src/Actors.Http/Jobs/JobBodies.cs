@@ -26,7 +26,12 @@ internal static class JobBodies
         mayRead && job.Input.Length > 0 ? SagaBodies.Json(job.Input) : null,
         mayRead && job.Context.Count > 0 ? job.Context : null,
         mayRead && !job.Tags.IsDefaultOrEmpty ? job.Tags : null,
-        job.IsPurged ? true : null);
+        job.IsPurged ? true : null,
+        job.FailedAttempts.IsDefaultOrEmpty ? null : [.. job.FailedAttempts.Select(attempt => Of(attempt, mayRead))],
+        mayRead ? job.StackTrace : null);
+
+    private static JobAttemptBody Of(JobAttempt attempt, bool mayRead)
+        => new(attempt.Number, attempt.At, attempt.Code, mayRead ? attempt.Detail : Hidden);
 
     /// <summary>A new job. It has no member for the context, which only the application can set.</summary>
     /// <param name="Input">The input that the job takes.</param>
@@ -81,13 +86,15 @@ internal static class JobBodies
     /// <param name="DueAt">When it was or is due for its first attempt.</param>
     /// <param name="UpdatedAt">When its version last rose.</param>
     /// <param name="Attempts">How many attempts have failed since it was enqueued or retried. 0 once it has ended.</param>
-    /// <param name="NextAttemptAt">When it is tried next. Left out if that is in less than 5 seconds.</param>
+    /// <param name="NextAttemptAt">When it is tried next. The time of a retry has passed while that waits for a limit, or runs.</param>
     /// <param name="Error">Why it is retried, has failed, was cancelled, or is held back.</param>
     /// <param name="Progress">What it has last reported.</param>
     /// <param name="Input">Its input, with '***' instead of secrets. Left out in lists.</param>
     /// <param name="Context">The context of the request that enqueued it.</param>
     /// <param name="Tags">The tags that it was enqueued with.</param>
     /// <param name="Purged">True if its data was erased.</param>
+    /// <param name="FailedAttempts">Its last five failed attempts, the oldest first. Left out in lists, and after its success.</param>
+    /// <param name="StackTrace">The stack trace of the last of those. It needs the right to read the job.</param>
     internal sealed record JobBody(
         string Name,
         string Id,
@@ -103,7 +110,16 @@ internal static class JobBodies
         JsonElement? Input,
         IReadOnlyDictionary<string, string>? Context,
         IReadOnlyList<string>? Tags,
-        bool? Purged);
+        bool? Purged,
+        IReadOnlyList<JobAttemptBody>? FailedAttempts,
+        string? StackTrace);
+
+    /// <summary>An attempt that has failed.</summary>
+    /// <param name="Number">1 for the first one since the job was enqueued or retried.</param>
+    /// <param name="At">When it failed.</param>
+    /// <param name="Code">A stable code, such as 'call-failed' for an exception.</param>
+    /// <param name="Detail">For an exception, its type and message.</param>
+    internal sealed record JobAttemptBody(int Number, DateTimeOffset At, string Code, string Detail);
 
     /// <summary>Why a job has not succeeded.</summary>
     /// <param name="Code">A stable code, such as 'call-failed' for an exception.</param>

@@ -130,6 +130,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["ListJobs"] = SomeSagas(Verb.See, "name"),
         ["CountJobs"] = SomeSagas(Verb.See, "name"),
         ["ActOnJob"] = One(Sagas, Verb.Operate, "name", "id"),
+        ["ActOnJobClass"] = request => new Need(Sagas, Verb.Operate, $"{request.RouteValues["name"]}/", IsPrefix: true),
         ["RetryJobs"] = SomeSagas(Verb.Operate, "name"),
 
         ["DescribeSchedule"] = One(Schedules, Verb.See, "name"),

@@ -86,7 +86,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         {
             var state = SagaState.Type.Read(record);
             var saga = SagaDescriptions.Of(record.Key.Key, state);
-            if (saga.NextAttemptAt is { } retry && IsLate(retry)) continue;
+            if (state.RetryAt is { } retry && IsLate(retry)) continue;
             if (state.AwaitsNotice()) continue;
             if (await IsBlockedJobAsync(state, cancellationToken).ConfigureAwait(false)) continue;
             return $"The saga '{saga.Definition}/{saga.Id}' is at the step '{saga.Step}'. {saga.Error?.Detail}".TrimEnd();
@@ -95,11 +95,14 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         return null;
     }
 
-    /// <summary>Whether a job in the queue lacks its class, or room in its lock. A job that holds that lock is found by itself.</summary>
+    /// <summary>Whether a job in the queue is paused, or lacks its class or room in its lock. That lock's job is found by itself.</summary>
     private async Task<bool> IsBlockedJobAsync(SagaState job, CancellationToken cancellationToken)
     {
         if (job.Job?.Place is not { } place) return false;
         if (silos.All(silo => silo.GetRequiredService<SagaRegistry>().Jobs.Find(job.Definition) is null)) return true;
+
+        var pause = RecordKey.Create(GrainTypes.JobClass, job.Definition);
+        if ((await _records.ReadAsync(pause, cancellationToken).ConfigureAwait(false)).Record is not null) return true;
         if (place.Lock is null) return false;
 
         var key = RecordKey.Create(GrainTypes.Lock, place.Lock);

@@ -11,6 +11,7 @@ internal static class JobServices
     {
         services.AddActorsOptions<JobQueueOptions, JobQueueOptionsValidator>("Actors:Jobs");
         services.TryAddSingleton<JobSlots>();
+        services.TryAddSingleton<JobPauses>();
         services.TryAddSingleton<JobRoom>();
         services.TryAddSingleton<JobLimiters>();
         services.TryAddSingleton<JobStarter>();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Records;
 using Actors.Sagas;
@@ -22,6 +23,15 @@ internal sealed record JobState
 
     /// <summary>The cancellation that has arrived during an attempt, or null. The job makes no further attempt.</summary>
     public SagaError? Cancellation { get; init; }
+
+    /// <summary>The last attempts that have failed, the oldest first; null if there are none, or the job has succeeded.</summary>
+    public ImmutableArray<JobAttempt>? FailedAttempts { get; init; }
+
+    /// <summary>What the last of those attempts has thrown, or null.</summary>
+    public string? StackTrace { get; init; }
+
+    /// <summary>When the attempt after the last failed one was or is due, or null. It is only shown.</summary>
+    public DateTimeOffset? NextAttemptAt { get; init; }
 }
 
 /// <summary>The place of a job in the queue of its class.</summary>

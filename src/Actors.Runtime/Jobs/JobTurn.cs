@@ -8,7 +8,8 @@ using Actors.Storage;
 namespace Actors.Jobs;
 
 /// <summary>What the jobs of a silo share.</summary>
-internal sealed record JobLimiters(JobRoom Room, JobSlots Slots, PermitQueues Permits, StoreListings Store, HostShutdown Shutdown);
+internal sealed record JobLimiters(
+    JobRoom Room, JobSlots Slots, PermitQueues Permits, JobPauses Pauses, StoreListings Store, HostShutdown Shutdown);
 
 /// <summary>
 /// Connects one activation of a job to its silo's limits and to the queue. A write gives the job a driver only together with a ticket.
@@ -22,10 +23,15 @@ internal sealed record JobLimiters(JobRoom Room, JobSlots Slots, PermitQueues Pe
 internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, Action onQueued, Func<bool> isLeaving) : IDisposable
 {
     private const string NoSlot = "It waits until fewer jobs run. To run more at once, raise their ConcurrencyMax.";
+    private const string WasPaused = "It was put back, because its class was paused.";
+    private const string MayBePaused = "It was put back, because the store could not tell whether its class is paused.";
 
     private JobTicket? _ticket;
     private IDisposable? _slot;
     private bool _isDriving;
+
+    /// <summary>Whether the job's class was paused when this silo last read that.</summary>
+    internal bool IsPaused => ownClass is not null && silo.Pauses.Peek(ownClass.Name) == ClassMode.Paused;
 
     private JobRoom Room => silo.Room;
 
@@ -45,8 +51,9 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
         }
 
         if (!QueueMachine.BelongsInQueue(job)) return QueueMachine.Remove(decision);
+        if (IsPaused) decision = QueueMachine.YieldLock(decision);
         var hasLanes = ownClass is not { Limits.HoldPermits: null };
-        return QueueMachine.Place(context, decision, new QueueRoute(IsPulled, ownClass is not null, hasLanes, FindLock(context, job)));
+        return QueueMachine.Place(context, decision, new QueueRoute(IsPulled, ownClass is not null, hasLanes, FindLock(context, decision.Next!)));
     }
 
     /// <summary>Call it when a decision that writes has been stored, or has failed.</summary>
@@ -58,6 +65,25 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
         var willDrive = job is { HasLocalDriver: true } && job.Phase().HasDriver();
         if (!_isDriving && !willDrive) Rest(job, Detach());
         if (ownClass is not null && job?.Job?.Place?.At <= now) Room.NoteQueued(ownClass);
+    }
+
+    /// <summary>Brings <see cref="IsPaused"/> up to date, unless the job has ended.</summary>
+    internal Task LearnOfPauseAsync(SagaState? job)
+        => ownClass is null || job.Phase() == SagaPhase.Ended ? Task.CompletedTask : silo.Pauses.ReadAsync(ownClass.Name);
+
+    /// <summary>Returns the reply of an attempt that must not begin because of a pause, or null. Call it after every other wait.</summary>
+    internal async Task<CommandReply?> CheckPauseAsync(CancellationToken interrupted)
+    {
+        var reading = silo.Pauses.ReadAsync(ownClass!.Name);
+        await ((Task)reading).WaitAsync(interrupted)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        if (!reading.IsCompleted) return StepSender.HeldBack(StepFailures.NotWanted);
+        return await reading switch
+        {
+            ClassMode.Running => null,
+            ClassMode.Paused => StepSender.HeldBack(WasPaused),
+            _ => StepSender.HeldBack(MayBePaused),
+        };
     }
 
     internal void OnDriverStarted() => _isDriving = true;
@@ -129,6 +155,7 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
         var rate = ownClass!.Limits.RateLimit;
         using var permit = rate is null ? null : await FindPermitAsync(rate, ticket?.TakePermit(), since, interrupted);
         if (rate is not null && permit is null) return StepSender.HeldBack(CallTurn.Explain(rate));
+        if (await CheckPauseAsync(interrupted) is { } heldBack) return heldBack;
 
         var started = TimeProvider.System.GetTimestamp();
         try
@@ -145,12 +172,12 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
     {
         if (ownClass is null) return action is not SagaAction.Call;
         if (silo.Shutdown.HasBegun) return action is not (SagaAction.Call or SagaAction.Delay);
-        if (action is SagaAction.Delay) return _ticket is not null && Room.TryPause(_ticket);
+        if (action is SagaAction.Delay) return !IsPaused && _ticket is not null && Room.TryPause(_ticket);
         if (action is not SagaAction.Call) return true;
 
         // The driver goes on, for example after it has got its lock.
         if (_isDriving && context.Saga.Phase().HasDriver()) return true;
-        if (context.Now.IsPaused) return false;
+        if (context.Now.IsPaused || IsPaused) return false;
 
         // A call that was under way can wake the job. The end of the activation would then cut its attempt off.
         if (isLeaving()) return false;
@@ -163,10 +190,10 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
         return FindLock(context, job) is not { } needed || needed == place.Lock;
     }
 
-    /// <summary>Returns null if the job will probably be pulled at once, or waits for a lock, which its description shows.</summary>
+    /// <summary>Returns null if the job will probably be pulled at once, or its description shows its wait: a lock or a pause.</summary>
     private string? ExplainWait()
     {
-        if (silo.Shutdown.HasBegun) return null;
+        if (silo.Shutdown.HasBegun || IsPaused) return null;
         if (ownClass?.Limits is not { HoldPermits: null } limits) return null;
         if (limits.RateLimit is not { } rate) return NoSlot;
         return Room.HasBacklog(ownClass) ? CallTurn.Explain(rate) : null;

@@ -16,6 +16,7 @@ internal static class EventCatalog
     internal static ImmutableArray<EventKind> Kinds { get; } =
     [
         new(GrainTypes.Entity, Types: [], Part: "type"),
+        new(GrainTypes.JobClass, [.. Audited("job-class-")]),
         new(GrainTypes.Lock, ["lock-expired", "lock-overheld", "lock-revoked", "lock-session-ended", .. Audited("lock-")]),
         new(GrainTypes.PartitionGroup, ["member-joined", "member-left", "member-expired", "partitions-assigned", "partitions-revoking"]),
         new(PurgeRequest.Kind, [.. Audited("purge-")]),

@@ -22,7 +22,7 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
         // They set a state.
         "SignIn", "Campaign", "Proclaim", "SetRolePolicy", "RenewLock", "ConvertLock", "SetLockPermits", "HeartbeatMember", "RenewSession",
         "PutSubscription", "PutSchedule", "PutSagaDefinition", "StartSaga", "SignalSaga", "PublishServiceKey", "AddDatabase",
-        "DrainDatabase", "ResumeStore", "EnqueueJob",
+        "DrainDatabase", "ResumeStore", "EnqueueJob", "ActOnJobClass",
 
         // They remove something.
         "SignOut", "Resign", "ReleaseLock", "LeaveGroup", "EndSession", "DeleteSubscription", "DeleteSchedule", "DeleteSagaDefinition",

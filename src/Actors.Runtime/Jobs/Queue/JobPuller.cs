@@ -13,6 +13,7 @@ namespace Actors.Jobs;
 internal sealed class JobPuller(
     JobRoom room,
     JobStarter starter,
+    JobPauses pauses,
     PermitQueues permits,
     StoreListings store,
     IGrainFactory grains,
@@ -93,9 +94,10 @@ internal sealed class JobPuller(
 
     private async Task PullAsync(bool isPoll, CancellationToken stopping)
     {
-        var shares = room.Deal(_stocks.ToDictionary(stock => stock.Key, stock => stock.Value.Count));
+        var stopped = await FindStoppedAsync().WaitAsync(stopping).ConfigureAwait(false);
+        var shares = room.Deal(_stocks.ToDictionary(stock => stock.Key, stock => stock.Value.Count), stopped);
         OrderPermits(shares);
-        var asking = isPoll ? shares : shares.FindAll(share => share.Wanted > 0);
+        var asking = shares.FindAll(share => !stopped.Contains(share.Job.Name) && (isPoll || share.Wanted > 0));
         if (asking.Count == 0) return;
 
         var demands = asking.Select(share => new JobDemand(share.Job.Name, share.Wanted, share.Job.Limits.HoldPermits));
@@ -113,6 +115,14 @@ internal sealed class JobPuller(
         // The next round uses the room that is left, and returns the permits that no job needs.
         room.Signal();
         if (!isIdle) await Task.Delay(Pause, TimeProvider.System, stopping).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the classes that are paused, or may be. One that runs and has no jobs costs no read.</summary>
+    private async Task<HashSet<string>> FindStoppedAsync()
+    {
+        var asked = room.Classes.Where(job => room.HasBacklog(job) || pauses.Peek(job.Name) != ClassMode.Running).ToList();
+        var modes = await Task.WhenAll(asked.Select(job => pauses.ReadAsync(job.Name))).ConfigureAwait(false);
+        return [.. asked.Where((_, index) => modes[index] != ClassMode.Running).Select(job => job.Name)];
     }
 
     private void OrderPermits(List<ClassShare> shares)

@@ -23,6 +23,8 @@ internal sealed class JobRoom(SagaRegistry registry, JobSlots slots, HostShutdow
 
     internal bool HasClasses => _loads.Count > 0;
 
+    internal IEnumerable<JobClass> Classes => registry.Jobs.All;
+
     /// <summary>Returns when a pull may be worthwhile, because of something that has happened since the last return.</summary>
     internal async Task WaitForChangeAsync(CancellationToken stopping) => await _changes.Reader.ReadAsync(stopping).ConfigureAwait(false);
 
@@ -139,15 +141,16 @@ internal sealed class JobRoom(SagaRegistry registry, JobSlots slots, HostShutdow
 
     /// <summary>Deals the free room to the classes whose jobs may run, one job at a time, so that they take turns.</summary>
     /// <param name="permits">The permits that this silo has of each rate limit.</param>
+    /// <param name="stopped">The classes that get no room, because they are paused.</param>
     /// <returns>All classes. That which has waited longest for a job comes first.</returns>
-    internal List<ClassShare> Deal(Dictionary<StepRateLimit, int> permits)
+    internal List<ClassShare> Deal(Dictionary<StepRateLimit, int> permits, IReadOnlySet<string> stopped)
     {
         lock (_lock)
         {
             List<ClassShare> shares = [.. _loads.Values.OrderBy(load => load.LastTurn).Select(ShareOf)];
             if (shutdown.HasBegun) return shares;
 
-            var hungry = shares.FindAll(share => share.Backlog == JobBacklog.Ready);
+            var hungry = shares.FindAll(share => share.Backlog == JobBacklog.Ready && !stopped.Contains(share.Job.Name));
             var used = shares.Sum(share => share.SlotsUsed);
             foreach (var share in hungry) share.Room = RoomOf(share, used);
 

@@ -14,6 +14,7 @@ internal static class QueueMachine
 
     private static readonly TimeSpan PollMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PollMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LockKeptMax = TimeSpan.FromSeconds(10);
 
     public static bool BelongsInQueue(SagaState job)
     {
@@ -44,6 +45,9 @@ internal static class QueueMachine
         if (pause > TimeSpan.Zero) return context.Sleep(noted, until: context.Now.Utc + pause);
         return SagaDecisions.Write(context.Image, noted with { Driver = null }, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
+
+    /// <summary>Gives up the lock of a job whose class is paused. Other classes, sagas and processes can share that lock.</summary>
+    public static SagaDecision YieldLock(SagaDecision decision) => Replace(decision, SagaHolds.MakeWay(decision.Next!));
 
     /// <summary>Gives the job of a decision its place and its due time.</summary>
     public static SagaDecision Place(DecisionContext context, SagaDecision decision, QueueRoute route)
@@ -93,6 +97,9 @@ internal static class QueueMachine
         // Others wait for the lock of a job, so it must not retry behind a backlog. The sweeper's take-over gives it its first place back.
         var hasLock = SagaHolds.Live(job).Any();
         if (hasLock && job.RetryAt is not null) return DueChange.In(ahead);
+
+        // No silo pulls the job if its class is paused meanwhile, so a sweeper must make it give up the lock.
+        if (hasLock && route.IsPulled) return DueChange.In(LockKeptMax);
 
         // The jobs of a backlog must not become due together.
         var spread = TimeSpan.FromTicks((long)((ulong)job.Start % (ulong)Backstop.Ticks));

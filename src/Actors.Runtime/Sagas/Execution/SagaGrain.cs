@@ -91,6 +91,7 @@ internal sealed class SagaGrain(
         if (Committer.Saga is { } saga && Blueprint is null) await catalog.FindAsync(SagaVersion.Of(saga), cancellationToken);
         var isJob = Committer.Saga?.Rules.WaitsInQueue ?? registry.Jobs.Find(Definition) is not null;
         if (isJob) BecomeJob();
+        if (Committer.Turn is { } turn) await turn.LearnOfPauseAsync(Committer.Saga);
 
         _drain = new StepDrain(siloDrain, () => Committer.Saga, MoveTo)
         {

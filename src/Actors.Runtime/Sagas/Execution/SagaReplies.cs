@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
@@ -14,6 +15,7 @@ internal sealed class SagaReplies(RecordKey key, SagaCommitter committer, SagaRe
 
     internal async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)
     {
+        if (committer.Turn is { } turn) await turn.LearnOfPauseAsync(committer.Saga);
         var image = await ReadAsync();
         if (image.State is { } saga) return new SagaReply.Done(Describe(saga) with { Calls = withCalls ? CallsOf(saga) : [] });
         return await RefuseMissingAsync(cancellationToken);
@@ -30,7 +32,16 @@ internal sealed class SagaReplies(RecordKey key, SagaCommitter committer, SagaRe
         ? new SagaReply.Refused(refusal)
         : new SagaReply.Done(Describe(reply.Image.State!), reply.Created);
 
-    internal SagaDescription Describe(SagaState saga) => registry.PlanOf(saga) is { } plan
+    internal SagaDescription Describe(SagaState saga)
+    {
+        var description = DescribeSaga(saga);
+        if (saga.Job is not { } job) return description;
+
+        description = description with { FailedAttempts = job.FailedAttempts, StackTrace = job.StackTrace };
+        return committer.Turn is { IsPaused: true } ? PausedJobs.Explain(description) : description;
+    }
+
+    private SagaDescription DescribeSaga(SagaState saga) => registry.PlanOf(saga) is { } plan
         ? SagaDescriptions.Of(key.Key, saga, plan, committer.Now.Utc) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
         : SagaDescriptions.WithoutPlan(key.Key, saga, registry.ExplainMissing(saga));
 

@@ -32,7 +32,7 @@ internal static class SagaDescriptions
         UpdatedAt = state.UpdatedAt,
         Tags = state.Tags,
         Attempts = state.IsFinal() ? 0 : state.Attempts + RefusalsAtStep(state),
-        NextAttemptAt = state.AwaitsNotice() ? null : state.RetryAt,
+        NextAttemptAt = (state.AwaitsNotice() ? null : state.RetryAt) ?? JobAttempts.NextOf(state),
         DeadlineAt = state.DeadlineAt,
         Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),

@@ -11,7 +11,8 @@ namespace Actors.Sagas;
 
 /// <summary>Lists and counts sagas. Runs on the silo that receives the call.</summary>
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.SagaIndex)]
-internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, SagaRegistry registry) : WorkerGrain, ISagaIndexGrain
+internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, SagaRegistry registry, JobPauses pauses)
+    : WorkerGrain, ISagaIndexGrain
 {
     // Conditions that are in no index are checked saga by saga. A list does that page by page, but a count or an order must do it in one call.
     private const int ScannedMax = 100_000;
@@ -31,7 +32,8 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         // Only its definition says what a saga waits for. A silo reads each one in JSON once, so a second search is rare.
         var hasNewPlans = false;
         foreach (var version in unread) hasNewPlans |= await catalog.FindAsync(version, cancellationToken) is not null;
-        return hasNewPlans ? await FindAsync(request, unread: [], cancellationToken) : page;
+        if (hasNewPlans) page = await FindAsync(request, unread: [], cancellationToken);
+        return page with { Items = await PausedJobs.ExplainAllAsync(page.Items, pauses) };
     }
 
     public async Task<Page<SagaCount>> CountAsync(ListSagas request, CancellationToken cancellationToken)

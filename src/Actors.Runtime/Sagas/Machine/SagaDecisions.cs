@@ -65,6 +65,7 @@ internal static class SagaDecisions
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     public static SagaDecision End(RecordImage<SagaState> image, SagaState saga, SagaStatus status, SagaPlan? plan)
     {
+        if (status == SagaStatus.Completed) saga = JobAttempts.Forget(saga);
         var ended = SagaHolds.Release(SagaLoops.DropLists(saga), _ => true) with
         {
             Status = status,

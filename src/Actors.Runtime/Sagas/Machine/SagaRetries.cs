@@ -49,6 +49,8 @@ internal static class SagaRetries
             RetryAt = null,
         };
 
+        next = JobAttempts.NoteNext(next, context.Now.Utc + delay);
+
         // A request that is held back keeps its place.
         var isIdle = !shown.Failure.Kind.IsPending();
         if (isStored) return context.Sleep(isIdle ? SagaHolds.MakeWay(next) : next, until: context.Now.Utc + delay);

@@ -29,6 +29,7 @@ internal static class SagaStepMachine
             ?? round.Find(failed => failed.Failure.Kind is FailureKind.NeedsOperator or FailureKind.Replayed)
             ?? round.Find(failed => MoveOf(failed) != SagaMove.Repeat)
             ?? round[0];
+        saga = JobAttempts.Note(saga, decisive, context.Now.Utc);
         var error = decisive.ErrorIn(context.Plan);
         return MoveOf(decisive) switch
         {

@@ -122,8 +122,9 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         if (Overrun is { } overrun)
         {
             // Its token was signalled, so its return would not show that the job's work is done.
-            if (abandoned.Find(step.RequestId) is { } earlier) await overrun.WaitAsync(earlier, timeout, stopping);
-            return null;
+            if (abandoned.Find(step.RequestId) is not { } earlier) return null;
+            await overrun.WaitAsync(earlier, timeout, stopping);
+            return Turn is { } turn ? await turn.CheckPauseAsync(stopping) : null;
         }
 
         try

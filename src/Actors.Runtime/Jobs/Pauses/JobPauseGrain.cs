@@ -1,0 +1,56 @@
+using Actors.Cluster;
+using Actors.Records;
+using Actors.Sagas;
+using Actors.Sagas.Definitions;
+using Actors.Security;
+using Actors.Storage;
+using Actors.Upgrades;
+using Orleans.Concurrency;
+
+namespace Actors.Jobs;
+
+/// <summary>Owns the pause of one class of jobs. Silos read its row, and never ask this grain.</summary>
+[Reentrant, GrainType(GrainTypes.JobClass)]
+internal sealed class JobPauseGrain(SagaRegistry registry, JobSilos silos, OtherSilos others, StoreListings store)
+    : RecordGrain<JobPauseState>(JobPauseState.Type), IJobPauseGrain
+{
+    public async Task<Refusal?> PauseAsync(string? reason, CancellationToken cancellationToken)
+    {
+        var by = CalledBy.Current.Name;
+        if (await RefuseUnknownAsync(cancellationToken) is { } unknown) return unknown;
+        if (LegacyJobPauses.Refuse(others.ListReleases()) is { } ignored) return ignored;
+
+        await ChangeAsync((image, now) => JobPauseMachine.Pause(image, now, by, reason));
+        return null;
+    }
+
+    public async Task<Refusal?> ResumeAsync(string? reason, CancellationToken cancellationToken)
+    {
+        // The pause of a class that has been removed can still be ended.
+        var wasPaused = await ChangeAsync((image, _) => JobPauseMachine.Resume(image, reason));
+        return wasPaused ? null : await RefuseUnknownAsync(cancellationToken);
+    }
+
+    public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private async Task<bool> ChangeAsync(Func<RecordImage<JobPauseState>, Moment, Decision<JobPauseState, bool>> decide)
+    {
+        var hasChanged = await Cell.ExecuteAsync((image, now) => decide(image, now));
+
+        // Another activation may have changed what this one has in memory.
+        if (!hasChanged) await Cell.ConfirmAsync();
+        return hasChanged;
+    }
+
+    /// <summary>A class whose silos are all stopped is known by its jobs, so that it can be paused before they start again.</summary>
+    private async Task<Refusal?> RefuseUnknownAsync(CancellationToken cancellationToken)
+    {
+        var name = Key.Key;
+        if (registry.Jobs.Find(name) is not null) return null;
+        if (await silos.FindOtherAsync(name, cancellationToken) is not null) return null;
+
+        var jobs = new RecordQuery { Kind = SagaKeys.Kind(name), Tag = JobIndex.Tag, Limit = 1, EmptiesUndecryptable = true };
+        var found = await store.AskAsync(one => one.PageAsync(jobs, cancellationToken));
+        return found.Records.Count > 0 ? null : registry.Jobs.RefuseUnknown(name);
+    }
+}
