@@ -20,6 +20,14 @@ internal sealed class JobFailedConverter(IServiceProvider services) : ExceptionC
 }
 
 [RegisterConverter, RegisterSerializer]
+internal sealed class JobPostponedConverter(IServiceProvider services) : ExceptionConverter<JobPostponedException>(services)
+{
+    protected override ExceptionSurrogate Describe(JobPostponedException exception) => new() { RetryAfter = exception.Delay };
+
+    protected override JobPostponedException Create(ExceptionSurrogate sent) => new(sent.RetryAfter.GetValueOrDefault());
+}
+
+[RegisterConverter, RegisterSerializer]
 internal sealed class SagaDataConverter(IServiceProvider services) : ExceptionConverter<SagaDataException>(services)
 {
     protected override SagaDataException Create(ExceptionSurrogate sent) => new(sent.Message);

@@ -21,7 +21,7 @@ public interface IJob<in TInput>
 {
     /// <summary>
     /// Does the work, at least once: after an exception or a crash, it is called again. To fail without further attempts, throw
-    /// <see cref="JobFailedException"/>.
+    /// <see cref="JobFailedException"/>. To wait without using an attempt, call <see cref="JobContext.TryAgainIn"/>.
     /// </summary>
     /// <param name="input">The input that was enqueued.</param>
     /// <param name="job">The job's id and its idempotency key.</param>
@@ -36,3 +36,14 @@ public interface IJob<in TInput>
 /// <param name="message">Why, for the operator.</param>
 /// <param name="innerException">The cause, or null.</param>
 public sealed class JobFailedException(string message, Exception? innerException = null) : Exception(message, innerException);
+
+/// <summary>Ends the attempt of a job that has called <see cref="JobContext.TryAgainIn"/>. A unit test of the job can expect it.</summary>
+public sealed class JobPostponedException : Exception
+{
+    internal JobPostponedException(TimeSpan delay)
+        : base($"The job has asked to be tried again in {delay}.")
+        => Delay = delay;
+
+    /// <summary>How long the job waits.</summary>
+    public TimeSpan Delay { get; }
+}

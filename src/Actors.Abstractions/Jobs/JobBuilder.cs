@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
@@ -14,6 +15,7 @@ public sealed class JobBuilder<TInput>
     private SagaStepBuilder<TInput>? _hold;
     private int? _holdPermits;
     private bool _declaresConcurrency;
+    private TimeSpan _retention = JobPlan.Retention;
 
     // A job is known to run at least once, so an operator can retry it for as long as its receipt lasts.
     internal JobBuilder()
@@ -79,13 +81,44 @@ public sealed class JobBuilder<TInput>
         return this;
     }
 
+    /// <summary>Sets the exact delay before each further attempt. The job has one attempt more than delays.</summary>
+    /// <param name="delays">Each 1 ms to 30 days, and together at most 80 days.</param>
+    /// <exception cref="InvalidOperationException">There is no delay, or one is out of range.</exception>
+    public JobBuilder<TInput> Retry(params IEnumerable<TimeSpan> delays)
+    {
+        ArgumentNullException.ThrowIfNull(delays);
+        ImmutableArray<TimeSpan> list = [.. delays.Take(SagaRules.AttemptsMax)];
+        if (JobPlan.ValidateDelays(list) is { } fault) throw new InvalidOperationException(fault);
+
+        _run.Retry(new SagaRetry { Attempts = list.Length + 1, Delay = list.Min(), DelayMax = list.Max(), Delays = list });
+        return this;
+    }
+
+    /// <summary>
+    /// Sets how long a job is kept after it has succeeded or was cancelled. After that, its id can run again. A failed job is always kept.
+    /// 1 to 3,650 days. Default: 30 days.
+    /// </summary>
+    /// <remarks>A shorter time does not apply to the jobs that have already ended.</remarks>
+    /// <exception cref="InvalidOperationException">The time is out of range.</exception>
+    public JobBuilder<TInput> Retention(TimeSpan retention)
+    {
+        if (retention < JobPlan.RetentionMin || retention > TimeSpan.FromDays(SagaRules.RetentionDaysMax))
+        {
+            throw new InvalidOperationException(
+                $"It has a retention of {retention}. Use 1 to 3,650 days: only a job that is kept recognizes a repeat of its enqueue.");
+        }
+
+        _retention = retention;
+        return this;
+    }
+
     internal SagaBlueprint ToBlueprint<TJob>()
         where TJob : IJob<TInput>
     {
         _run.Do<TJob>(RunAsync);
         var name = new SagaAttribute(JobAttribute.NameOf(typeof(TInput)));
         var blueprint = new SagaBlueprint<TInput>(name, deadline: null, computedDeadline: null, _hold is null ? [_run] : [_run, _hold]);
-        blueprint.BecomeJob();
+        blueprint.BecomeJob(_retention);
         return blueprint;
     }
 
@@ -98,14 +131,25 @@ public sealed class JobBuilder<TInput>
         var context = new JobContext
         {
             Id = saga.Id,
-            IdempotencyKey = saga.Invocation.IdempotencyKey,
+            IdempotencyKey = JobKeys.Of(saga.Invocation.IdempotencyKey, saga.Data.EditedInput),
             Attempt = saga.Data.Attempt,
             DueAt = saga.DueAt,
             Context = saga.Context,
             Invocation = saga.Invocation,
             OnProgress = saga.Data.OnProgress,
         };
-        await job.RunAsync(saga.Input, context, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await job.RunAsync(saga.Input, context, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is not JobPostponedException)
+        {
+            context.ThrowIfPostponed();
+            throw;
+        }
+
+        // A catch-all of the job must not turn its request into a success.
+        context.ThrowIfPostponed();
     }
 }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
@@ -7,10 +8,15 @@ public sealed class JobContext
 {
     internal const int MessageLengthMax = 200;
 
+    private JobPostponedException? _postponement;
+
     /// <summary>The job's id.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The same in every attempt of this job, and different for every other job. Pass it to the services that you call.</summary>
+    /// <summary>
+    /// The same in every attempt of this job, and different for every other job. Pass it to the services that you call. If an operator
+    /// retries the job with another input, that input has another key.
+    /// </summary>
     public required string IdempotencyKey { get; init; }
 
     /// <summary>
@@ -42,6 +48,35 @@ public sealed class JobContext
     /// <param name="message">What the job is doing. It is cut after 200 characters.</param>
     public void ReportProgress(int percent, string? message = null)
         => OnProgress?.Invoke(new JobProgress(Math.Clamp(percent, 0, 100), message is null ? null : Cut(message)));
+
+    /// <summary>
+    /// Ends this attempt, and runs the job again after a delay. That uses no attempt, and the job gives up its slot and its Hold meanwhile.
+    /// It throws <see cref="JobPostponedException"/>, and the job is postponed even if you catch that.
+    /// </summary>
+    /// <remarks>
+    /// Inside <c>ExecuteOnceAsync</c>, it rolls the work back. A job fails if it has not ended 81 days after its first attempt, because
+    /// its receipts expire.
+    /// </remarks>
+    /// <param name="delay">0 to 30 days.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is out of range.</exception>
+    [DoesNotReturn]
+    public void TryAgainIn(TimeSpan delay)
+    {
+        if (delay < TimeSpan.Zero || delay > JobPlan.DelayMax)
+        {
+            throw new ArgumentOutOfRangeException(nameof(delay), $"The delay of TryAgainIn is {delay}. Use 0 s to 30 days.");
+        }
+
+        var postponement = new JobPostponedException(delay);
+        Volatile.Write(ref _postponement, postponement);
+        throw postponement;
+    }
+
+    /// <summary>Throws again if the job has caught the exception of <see cref="TryAgainIn"/>.</summary>
+    internal void ThrowIfPostponed()
+    {
+        if (Volatile.Read(ref _postponement) is { } postponement) throw new JobPostponedException(postponement.Delay);
+    }
 
     private static string Cut(string message)
     {

@@ -27,6 +27,9 @@ public static class GrainTypes
     /// <summary>Lists the pauses of classes of jobs.</summary>
     internal const string JobPauseIndex = "job-pause-index";
 
+    /// <summary>Tells how long the jobs of a class are kept.</summary>
+    internal const string JobRetention = "job-retention";
+
     /// <summary>A lock.</summary>
     public const string Lock = "lock";
 

@@ -141,7 +141,8 @@ public abstract class SagaBlueprint
     internal void UseSafeDefaults(bool shortensOutages) => Plan = DefaultRetries.MakeSafe(Plan, shortensOutages);
 
     /// <summary>Makes it the blueprint of a job. Its builder calls this.</summary>
-    internal void BecomeJob() => (Faults, Plan) = (JobPlan.Validate(Plan), JobPlan.Of(Plan));
+    internal void BecomeJob(TimeSpan retention)
+        => (Faults, Plan) = (JobPlan.Validate(Plan), JobPlan.Of(Plan) with { Retention = retention });
 
     /// <summary>Returns a refusal if no step waits for the signal, or null.</summary>
     internal Refusal? ValidateSignal(string signal)

@@ -168,6 +168,9 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
     /// <summary>Gets the progress that a job reports during this attempt; null for other sagas.</summary>
     internal Action<JobProgress>? OnProgress { get; init; }
 
+    /// <summary>For a job whose input an operator has changed, the hash of its current input. Otherwise null.</summary>
+    internal string? EditedInput { get; init; }
+
     /// <summary>The item that the command is for; null outside of a loop.</summary>
     internal LoopItem? Item { get; init; }
 

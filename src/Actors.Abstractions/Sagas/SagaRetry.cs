@@ -65,6 +65,10 @@ public sealed record SagaRetry
     [Id(5)]
     internal bool DeclaresAttempts { get; init; }
 
+    /// <summary>For a job: the exact delay after each failed attempt, instead of delays that grow. Otherwise null.</summary>
+    [Id(6)]
+    internal ImmutableArray<TimeSpan>? Delays { get; init; }
+
     /// <summary>Whether refusals are retried after delays that are too long for a doubt: services forget idempotency keys.</summary>
     internal bool SpansDays => DelayMax > SagaRules.DurationMax && !RetriedCodes.IsDefaultOrEmpty;
 

@@ -55,7 +55,15 @@ public static class ActorsReceiptDbContextExtensions
         this DbContext context, JobContext job, Func<Task> work, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(job);
-        return context.ExecuteOnceAsync(job.Invocation, work, cancellationToken);
+        ArgumentNullException.ThrowIfNull(work);
+        return context.ExecuteOnceAsync(job.Invocation, WorkUnlessPostponedAsync, cancellationToken);
+
+        // If the work has caught the exception of TryAgainIn, a receipt would make the next attempt skip what is left of it.
+        async Task WorkUnlessPostponedAsync()
+        {
+            await work().ConfigureAwait(false);
+            job.ThrowIfPostponed();
+        }
     }
 
     /// <summary>Executes the work for an event and saves the context, unless this subscription has already done so.</summary>

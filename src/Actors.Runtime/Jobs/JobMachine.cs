@@ -4,7 +4,7 @@ using Actors.Storage;
 
 namespace Actors.Jobs;
 
-/// <summary>Decides the cancellation, the progress and the overrun of a job. The README has the rules.</summary>
+/// <summary>Decides what only a job can do, such as its progress or a postponement. The README has the rules.</summary>
 internal static class JobMachine
 {
     /// <summary>Ends the job. If an attempt is in flight, only its end tells whether the job has succeeded, so this waits for it.</summary>
@@ -27,6 +27,34 @@ internal static class JobMachine
     {
         if (start is not { Writes: true, Next: { } job } || !job.Phase().HasDriver()) return start;
         return SagaDecisions.Join(start, SagaMachine.AwaitBuild(context.With(job) with { InFlight = InFlight.None }, why));
+    }
+
+    /// <summary>Lets a job wait because it has asked to. That is no failed attempt, but the job may have had effects.</summary>
+    public static SagaDecision Postpone(DecisionContext context, SagaState job, FailedAttempt postponed)
+    {
+        var until = context.Now.Utc + postponed.Failure.RetryAfter;
+        var noted = SagaRequests.NoteFailures(job, context.Plan, [postponed]) with
+        {
+            LastError = postponed.ErrorIn(context.Plan),
+            TakeOvers = 0,
+        };
+        if (job.Attempts > 0) noted = JobAttempts.NoteNext(noted, until);
+        return context.Sleep(SagaHolds.MakeWay(noted), until);
+    }
+
+    /// <summary>Remembers the input of a job before an operator changes it. Other sagas stay as they are.</summary>
+    public static SagaState NoteFirstInput(SagaState saga)
+    {
+        if (saga.Job is not { FirstInput: null } job) return saga;
+        return saga with { Job = job with { FirstInput = SagaState.HashOf(saga.Input.Text) } };
+    }
+
+    /// <summary>Returns null if the job has its first input. So each input has one key, also if an operator goes back to it.</summary>
+    public static string? HashOfEditedInput(SagaState job)
+    {
+        if (job.Job?.FirstInput is not { } first) return null;
+        var current = SagaState.HashOf(job.Input.Text);
+        return current == first ? null : current;
     }
 
     /// <summary>Stores what a running job has reported.</summary>

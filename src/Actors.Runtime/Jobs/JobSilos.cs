@@ -53,6 +53,15 @@ internal sealed partial class JobSilos(
         return reply.Answers.Count == 0 ? null : reply.Answers[0];
     }
 
+    /// <inheritdoc cref="IJobRetentionGrain.FindAsync"/>
+    internal async Task<TimeSpan> FindRetentionAsync(string name, CancellationToken cancellationToken)
+    {
+        var able = await FindAsync(name, Others(), cancellationToken);
+        var reply = await inputs.AskAsync(able, silo => silo.FindRetentionAsync(name), cancellationToken);
+        var own = registry.Jobs.Find(name)?.Blueprint.Plan.Retention;
+        return reply.Answers.Append(own).Min() ?? JobPlan.RetentionMin;
+    }
+
     /// <summary>Warns of a job that was stored although no silo has its class, at most once a minute for each name.</summary>
     internal void WarnOfMissingClass(string name, string id)
     {
@@ -85,12 +94,16 @@ internal sealed partial class JobSilos(
     private partial void LogMissingClass(string job, string jobId);
 }
 
-/// <summary>Reads the input of a job for a silo that lacks its class.</summary>
+/// <summary>Answers questions about a class of jobs for a silo that lacks it.</summary>
 [Alias("Actors.Jobs.IJobInputService")]
 internal interface IJobInputService : IGrainService
 {
     [Alias("Read")]
     Task<JobInput> ReadAsync(string name, string id, string input);
+
+    /// <summary>Returns null if this silo lacks the class too.</summary>
+    [Alias("FindRetention")]
+    Task<TimeSpan?> FindRetentionAsync(string name);
 }
 
 /// <summary>An input as a job stores it, or why the job refuses it.</summary>
@@ -107,4 +120,6 @@ internal sealed class JobInputService(GrainId id, Silo silo, ILoggerFactory logg
         var (stored, refusal) = job.Blueprint.ReadInput(id, input);
         return Task.FromResult(new JobInput(stored, refusal));
     }
+
+    public Task<TimeSpan?> FindRetentionAsync(string name) => Task.FromResult(registry.Jobs.Find(name)?.Blueprint.Plan.Retention);
 }

@@ -32,6 +32,9 @@ internal sealed record JobState
 
     /// <summary>When the attempt after the last failed one was or is due, or null. It is only shown.</summary>
     public DateTimeOffset? NextAttemptAt { get; init; }
+
+    /// <summary>The hash of the input that the job had before an operator first changed it; null if none has.</summary>
+    public string? FirstInput { get; init; }
 }
 
 /// <summary>The place of a job in the queue of its class.</summary>

@@ -44,6 +44,9 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         if (DefinitionOf(send) is not { } definition) return DurableCommand.SendRetention;
         if (send.IsSignal && sagas.Newest(definition) is null) return SendSignals.RetentionMin;
 
+        // Only a silo with the class knows how long its jobs are kept.
+        if (send.Job is not null && sagas.Newest(definition) is null) return JobPlan.RetentionMin;
+
         var sagaRetention = sagas.Newest(definition)?.Plan.Retention;
         return sagaRetention < DurableCommand.SendRetention ? sagaRetention.Value : DurableCommand.SendRetention;
     }

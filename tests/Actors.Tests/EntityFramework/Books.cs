@@ -141,9 +141,16 @@ internal sealed class WriteMemo(Books books, IDbContextFactory<Books> contexts) 
         if (input.Text == "clears") return ClearAsync(saves: false);
         if (input.Text == "clears and saves") return ClearAsync(saves: true);
         if (input.Text == "chains") return books.ExecuteOnceAsync(job, ChainAsync, cancellationToken);
+        if (input.Text == "postpones") return books.ExecuteOnceAsync(job, PostponeAsync, cancellationToken);
         return books.ExecuteOnceAsync(job, () => books.WriteAsync(input.Text + job.Context.GetValueOrDefault("tenant")), cancellationToken);
 
         Task ChainAsync() => Task.FromResult(books.Enqueue(new Memo("chained")));
+
+        async Task PostponeAsync()
+        {
+            await books.WriteAsync("begun before a postponement");
+            _ = Record.Exception(() => job.TryAgainIn(TimeSpan.FromDays(1)));
+        }
 
         async Task ForgetAsync()
         {

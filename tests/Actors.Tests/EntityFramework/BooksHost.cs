@@ -87,7 +87,7 @@ public abstract class BooksHost : SharedHost
         await using (var books = new Books(creating.Options)) await books.Database.EnsureCreatedAsync();
 
         return await ActorsTestHost.StartAsync(actors => actors.AddEntity<Journal>().AddSaga<Settle>().AddSaga<Charge>().AddSaga<Deliver>()
-            .AddJob<WriteMemo>()
+            .AddJob<WriteMemo, Memo>(job => job.Retention(TimeSpan.FromDays(5)))
             .Services
             .AddPooledDbContextFactory<Books>(_useDatabase)
             .AddActorsOutbox<Books>()

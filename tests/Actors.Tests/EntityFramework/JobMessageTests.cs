@@ -163,6 +163,35 @@ public sealed class JobMessageTests(SqliteBooks app)
     }
 
     [Fact]
+    public async Task A_postponement_rolls_its_work_back_even_if_the_work_catches_it()
+    {
+        var job = await app.Host.Client.Jobs.EnqueueAsync(new Memo("postpones"), cancellationToken: Cancel);
+
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        Assert.Equal("postponed", (await job.DescribeAsync(Cancel)).Error?.Code);
+        Assert.Equal(0, await app.CountLinesAsync("begun before a postponement"));
+        await job.CancelAsync(cancellationToken: Cancel);
+    }
+
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(6, 0)]
+    public async Task A_message_is_not_repeated_after_the_retention_of_its_class(int days, int runs)
+    {
+        var id = $"aged-{days}";
+        await app.SaveAsync(books =>
+        {
+            books.Enqueue(new Memo(id), new JobOptions { Id = id });
+            books.ChangeTracker.Entries<OutboxMessage>().Single().Entity.Since -= (long)TimeSpan.FromDays(days).TotalMilliseconds;
+        });
+
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        Assert.Equal((runs, 1 - runs), (await app.CountLinesAsync(id), (await app.DropFailedAsync(id)).Count()));
+    }
+
+    [Fact]
     public void A_row_without_its_key_is_no_input()
     {
         using var books = app.NewContext();

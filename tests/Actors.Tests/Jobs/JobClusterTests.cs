@@ -36,6 +36,34 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
     }
 
     [Fact]
+    [SecondTier]
+    public async Task A_pause_from_a_silo_without_the_class_stops_it_on_all_silos_also_on_a_new_one()
+    {
+        var worker = await silos.StartAsync(actors => actors.AddJob<SendInvoice>());
+        await OnWeb.Jobs.EnqueueAsync(new Invoice(), new() { Id = "invoice-early" }, Cancel);
+        Errands.End("invoice-early");
+        await Errands.UntilBegunAsync("invoice-early");
+
+        await OnWeb.Jobs.PauseAsync("invoice", cancellationToken: Cancel);
+        var joined = await silos.StartAsync(actors => actors.AddJob<SendInvoice>());
+        var ids = await OnWeb.Jobs.EnqueueManyAsync(new Invoice(), "invoice", 8);
+        ids.ForEach(Errands.End);
+        await silos.Cluster.SettleAsync(cancellationToken: Cancel);
+
+        Assert.Empty(Errands.Begun.Intersect(ids));
+
+        await OnWeb.Jobs.ResumeAsync("invoice", cancellationToken: Cancel);
+        await OnWeb.Jobs.UntilCountAsync("invoice", JobStatus.Succeeded, 9);
+        foreach (var silo in new[] { worker, joined }) await silos.Cluster.StopSiloAsync(silo).WaitAsync(Cancel);
+    }
+
+    [Theory]
+    [InlineData("mail", 30)]
+    [InlineData("unknown", 1)]
+    public async Task A_silo_without_the_class_finds_its_retention_or_assumes_the_shortest(string name, int days)
+        => Assert.Equal(days, (await Web.ServiceProvider.GetRequiredService<JobSilos>().FindRetentionAsync(name, Cancel)).TotalDays);
+
+    [Fact]
     public void Neither_the_rebalancer_nor_the_repartitioner_may_move_a_job()
     {
         var manifest = Web.ServiceProvider.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest;
@@ -111,6 +139,10 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
         var grains = await silos.Cluster.Client.GetGrain<IManagementGrain>(0).GetDetailedGrainStatistics(null, [Web.SiloAddress], Cancel);
         Assert.Contains(grains, grain => $"{grain.GrainId.Type}" == GrainTypes.Schedule);
     }
+
+    internal sealed record Invoice;
+
+    internal sealed class SendInvoice(Errands errands, ILocalSiloDetails silo) : Errand<Invoice>(errands, silo);
 
     public sealed class Silos : IAsyncLifetime
     {

@@ -1,6 +1,7 @@
 using Actors.Calls;
 using Actors.Commands;
 using Actors.Jobs;
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Security;
 
@@ -68,8 +69,14 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         if (age <= SagaRetentionMin) return false;
 
         // A saga is its own receipt. Jobs are not among the definitions.
-        if (message.IsJob) return age > JobPlan.Retention;
+        if (message.IsJob) return age > await FindRetentionOfJobAsync(message, cancellationToken).ConfigureAwait(false);
         var definitions = await sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
         return definitions.Any(definition => definition.Plan.Definition == message.Definition && age > definition.Plan.Retention);
+    }
+
+    private Task<TimeSpan> FindRetentionOfJobAsync(OutboxMessage message, CancellationToken cancellationToken)
+    {
+        var classes = calls.Grain<IJobRetentionGrain>(GrainTypes.JobRetention, "0");
+        return calls.ReadAsync(attempt => classes.FindAsync(message.Definition, attempt), cancellationToken);
     }
 }

@@ -69,8 +69,10 @@ internal static class QueueMachine
     public static SagaDecision Remove(SagaDecision decision)
     {
         var job = decision.Next!;
-        if (job.Job is { Place: null, IsQueued: false } && job.LastError?.Code != SagaErrorCodes.HeldBack) return decision;
-        if (job.LastError?.Code == SagaErrorCodes.HeldBack) job = job with { LastError = null };
+        var endsPostponement = job.LastError?.Code == JobPlan.PostponedCode && job.Phase().HasDriver();
+        var showsWait = endsPostponement || job.LastError?.Code == SagaErrorCodes.HeldBack;
+        if (job.Job is { Place: null, IsQueued: false } && !showsWait) return decision;
+        if (showsWait) job = job with { LastError = null };
         return Replace(decision, job with { Job = job.Job! with { Place = null, IsQueued = false } });
     }
 

@@ -58,6 +58,8 @@ internal static class SagaDelays
     /// <summary>The delay after a number of failures. One above an hour is a promise to somebody, so it has no jitter.</summary>
     internal static TimeSpan After(SagaRetry retry, int failures, TimeSpan atLeast, double jitter)
     {
+        if (retry.Delays is { } listed) return Longer(listed[Math.Clamp(failures, 1, listed.Length) - 1], atLeast);
+
         var backoff = new Backoff(retry.Delay, retry.DelayMax, retry.DelayFactor);
         var isLong = backoff.After(failures) > SagaRules.DurationMax;
         return Longer(backoff.After(failures, isLong ? 0 : jitter), atLeast);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -20,6 +21,7 @@ internal static class SagaRepairs
         var delayEnd = request.Verb == SagaVerb.Resume ? SagaRetries.EndOfInterruptedDelay(saga, context.Plan) : null;
         if (delayEnd > context.Now.Utc) return context.Sleep(saga with { Status = SagaStatus.Running }, until: delayEnd.Value);
 
+        if (request.Input is not null) saga = JobMachine.NoteFirstInput(saga);
         var next = SagaRequests.StartClock(saga, context.Plan, context.Now.Utc) with
         {
             Renewals = SagaNonces.NeedsRenewal(saga, context.Plan) ? saga.Renewals + 1 : saga.Renewals,

@@ -20,6 +20,9 @@ internal static class SagaRetries
         var isHeldBack = polled[0].Failure.Kind == FailureKind.HeldBack;
         if (isHeldBack && plan.Rules.WaitsInQueue) return QueueMachine.PutBack(context, saga, polled[0]);
 
+        var isPostponed = polled[0].Failure.Kind == FailureKind.InProgress;
+        if (isPostponed && plan.Rules.WaitsInQueue) return JobMachine.Postpone(context, saga, polled[0]);
+
         // The saga shows one failure. A stuck child needs an operator, so it comes before requests that only need time.
         var stuckChild = round.Find(failed => failed.Failure is { Code: SagaErrorCodes.ChildStuck, Notifier: not null });
         var shown = polled.Find(failed => !failed.Failure.Kind.IsPending()) ?? stuckChild ?? polled[0];

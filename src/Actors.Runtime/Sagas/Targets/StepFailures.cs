@@ -41,6 +41,8 @@ internal static class StepFailures
     {
         var failure = exception switch
         {
+            JobPostponedException postponed
+                => Create(FailureKind.InProgress, JobPlan.PostponedCode, postponed.Message) with { RetryAfter = postponed.Delay },
             TimeoutException => Create(
                 FailureKind.Unanswered, SagaErrorCodes.Timeout, $"The job did not end within its timeout of {step.Timeout}."),
             ReturnedLateException => Create(

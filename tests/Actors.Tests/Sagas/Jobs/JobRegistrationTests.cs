@@ -13,6 +13,11 @@ public sealed class JobRegistrationTests
     public static TheoryData<Action<JobBuilder<Letter>>, string> BadSettings => new()
     {
         { job => job.Retry(attempts: 0), "It has a retry with 0 attempts." },
+        { job => job.Retry(), "Its Retry has no delays." },
+        { job => job.Retry(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(-1)), "a delay of -00:00:01. Use 1 ms to 30 days." },
+        { job => job.Retry(Enumerable.Repeat(TimeSpan.FromDays(30), 3)), "add up to 90.00:00:00. Use at most 80 days" },
+        { job => job.Retry(Enumerable.Repeat(TimeSpan.FromSeconds(1), int.MaxValue)), "too many delays" },
+        { job => job.Retention(TimeSpan.FromHours(1)), "It has a retention of 01:00:00. Use 1 to 3,650 days" },
         { job => job.Timeout(TimeSpan.FromDays(8)), "It has a timeout of 8.00:00:00. Use 10 ms to 7 days." },
         { job => job.ConcurrencyMax(0), "It has a ConcurrencyMax of 0." },
         { job => job.Hold(_ => "key", permits: 0), "It has 0 permits." },
