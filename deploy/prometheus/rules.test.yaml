@@ -65,3 +65,20 @@ tests:
               description: *retry
       - {eval_time: 8m, alertname: ActorsRoleVacant}
       - {eval_time: 12m, alertname: ActorsOutboxFailed}
+
+  - name: one class of jobs falls behind and is paused, and another is old only for a moment
+    interval: 1m
+    input_series:
+      - {series: 'actors_job_age_seconds{definition="letter", instance="a"}', values: 3600+60x20 0+0x5}
+      - {series: 'actors_job_age_seconds{definition="letter", instance="b"}', values: 3590+60x20 0+0x5}
+      - {series: 'actors_job_age_seconds{definition="import", instance="a"}', values: 0+0x15 90000+60x5 0+0x5}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ActorsJobsBehind}
+      - eval_time: 20m
+        alertname: ActorsJobsBehind
+        exp_alerts:
+          - exp_labels: {severity: warn, definition: letter}
+            exp_annotations:
+              summary: A job 'letter' has been due for 1h 20m 0s, and has not begun.
+              description: "'actors job classes' shows the backlog. Raise the limits of the class, or add silos that have it."
+      - {eval_time: 22m, alertname: ActorsJobsBehind}

@@ -194,6 +194,14 @@ groups:
         annotations:
           summary: "{{ $value }} jobs '{{ $labels.definition }}' have failed."
           description: "'actors job list --name {{ $labels.definition }} --status failed' shows them. Fix the cause, then use 'actors job retry-all'."
+      # A class that is paused has the age 0. After a pause or an operator's retry, old jobs get 15 minutes to begin.
+      - alert: ActorsJobsBehind
+        expr: max by (definition) (actors_job_age_seconds) > 60 * 60
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: A job '{{ $labels.definition }}' has been due for {{ $value | humanizeDuration }}, and has not begun.
+          description: "'actors job classes' shows the backlog. Raise the limits of the class, or add silos that have it."
       - alert: ActorsSagasWait
         expr: max by (definition) (actors_saga_unfinished{status="waiting"}) > 0
         for: 15m

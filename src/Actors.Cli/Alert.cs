@@ -11,6 +11,7 @@ internal enum Alert
     BackupOld,
     DatabaseDown,
     GroupVacant,
+    JobsBehind,
     JobsFailed,
     OutboxNeedsOperator,
     RoleVacant,

@@ -42,6 +42,7 @@ internal static class DoctorCommand
                         $"If that is not meant to go on: {Shell.Command("actors subscription pause", $"{name}")}"));
                 }
 
+                findings.AddRange(await JobBacklogHealth.ExamineAsync(api, overview, cancellationToken).ConfigureAwait(false));
                 findings.AddRange(await ExamineOutboxesAsync(api, cancellationToken).ConfigureAwait(false));
                 findings.AddRange(await ScheduleHealth.ExamineAsync(api, cancellationToken).ConfigureAwait(false));
             }

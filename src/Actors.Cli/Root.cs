@@ -25,7 +25,8 @@ internal static class Root
             if (noun.Name == "entity") command.Add(RetryTimersCommand.Create(global, noun));
             if (noun.Name == "saga") command.Add(ManySagasCommand.RetryAll(global));
             if (noun.Name == "saga") command.Add(ManySagasCommand.CancelAll(global));
-            if (noun.Name == "job") command.Add(RetryJobsCommand.Create(global));
+            if (noun.Name == "job") command.Add(ManyJobsCommand.RetryAll(global));
+            if (noun.Name == "job") command.Add(ManyJobsCommand.CancelAll(global));
             command.Add(WatchCommand.Create(global, noun));
             root.Add(command);
         }

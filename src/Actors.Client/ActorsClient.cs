@@ -37,6 +37,7 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
         Events = new EventFeed(calls);
         Leaders = new Leaders.LeaderClient(held, time);
         Locks = new Locks.LockClient(held, time, _session);
+        JobStatistics = new Jobs.JobStatisticsClient(calls);
         Outboxes = new Outboxes.OutboxClient(calls);
         RateLimits = new RateLimits.RateLimitClient(calls, time);
         Sagas = new Sagas.SagaClient(calls, time);
@@ -77,6 +78,9 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
 
     /// <summary>The failed messages in the outboxes of applications.</summary>
     internal Outboxes.OutboxClient Outboxes { get; }
+
+    /// <summary>The backlogs and rates of jobs, for the HTTP API.</summary>
+    internal Jobs.JobStatisticsClient JobStatistics { get; }
 
     /// <summary>Returns the cluster as one of its silos sees it. Fails if the storage of that silo does not respond.</summary>
     public Task<ClusterDescription> DescribeClusterAsync(CancellationToken cancellationToken = default)

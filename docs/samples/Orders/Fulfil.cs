@@ -10,7 +10,9 @@ public sealed class Fulfil : SagaDefinition<FulfilInput>
 
     protected override void Build(SagaBuilder<FulfilInput> saga) => saga
         .WaitFor(Paid, TimeSpan.FromDays(1))
-        .Pivot("ship", step => step.Do<OrdersDb>((db, x, cancel) => db.ExecuteOnceAsync(x.Invocation, () => db.ShipAsync(x.Id), cancel)));
+        .Pivot("ship", step => step
+            .Do<OrdersDb>((db, x, cancel) => db.ExecuteOnceAsync(x.Invocation, () => db.ShipAsync(x.Id), cancel))
+            .KeyLifetime(TimeSpan.FromDays(89)));
 }
 
 public sealed record FulfilInput(string Sku) : ISagaInput<Fulfil>;

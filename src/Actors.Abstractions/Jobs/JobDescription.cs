@@ -23,6 +23,10 @@ public sealed record JobDescription
     [Id(3)]
     public required string Input { get; init; }
 
+    /// <inheritdoc cref="SagaDescription.InputStart"/>
+    [Id(30)]
+    internal string? InputStart { get; init; }
+
     /// <summary>The context of the request that enqueued the job.</summary>
     [Id(4)]
     public ActorsContext Context { get; init; } = ActorsContext.Empty;
@@ -88,6 +92,7 @@ public sealed record JobDescription
         Id = saga.Id,
         Status = status,
         Input = saga.Input,
+        InputStart = saga.InputStart,
         Context = saga.Context ?? ActorsContext.Empty,
         Tags = saga.Tags,
         EnqueuedAt = saga.StartedAt,

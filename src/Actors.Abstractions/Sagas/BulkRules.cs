@@ -6,6 +6,13 @@ namespace Actors.Sagas;
 /// <param name="NamesRefused">Whether the operator has asked for sagas that wait after a refusal.</param>
 internal sealed record BulkRules(SagaVerb Verb, bool NamesRestored, bool NamesRefused)
 {
+    /// <summary>Whether the operator has confirmed that the expired calls of all sagas of the filter were not executed.</summary>
+    internal bool ConfirmsNotExecuted { get; init; }
+
+    /// <summary>Whether a filter is narrow enough for that: the operator can only have checked one step of one definition.</summary>
+    internal static bool MayConfirm(string notExecuted, string? definition, string? step, string? code)
+        => definition is not null && step == notExecuted && code == SagaErrorCodes.DoubtExpired;
+
     /// <summary>Returns why a saga is skipped, or null.</summary>
     /// <param name="stuckCode">The code of its error; null if it is not stuck.</param>
     /// <param name="isInDoubt">Whether a call is in doubt.</param>
@@ -15,7 +22,7 @@ internal sealed record BulkRules(SagaVerb Verb, bool NamesRestored, bool NamesRe
         var decidesDoubt = Verb is SagaVerb.MarkDone or SagaVerb.Compensate;
         if (!decidesDoubt && Verb != SagaVerb.Retry) return null;
 
-        if (stuckCode == SagaErrorCodes.DoubtExpired) return BulkSkip.DoubtExpired;
+        if (stuckCode == SagaErrorCodes.DoubtExpired && !ConfirmsNotExecuted) return BulkSkip.DoubtExpired;
         if (stuckCode == SagaErrorCodes.KeyTaken) return BulkSkip.KeyTaken;
         if (stuckCode == SagaErrorCodes.Restored && !NamesRestored) return BulkSkip.Restored;
         if (decidesDoubt) return isInDoubt ? BulkSkip.InDoubt : null;

@@ -172,6 +172,10 @@ public sealed record SagaDescription
     [Id(81)]
     internal string? StackTrace { get; init; }
 
+    /// <summary>In a list of jobs, the beginning of the input, with its secrets hidden; otherwise null.</summary>
+    [Id(90)]
+    internal string? InputStart { get; init; }
+
     /// <summary>The locks that the saga holds or waits for.</summary>
     public ImmutableArray<SagaLock> Locks
     {

@@ -21,7 +21,7 @@ internal static class JobVerbs
         "job",
         "Jobs: background work that is retried until it succeeds.",
         [new("NAME", "name", "/jobs?order=newest"), new("ID", "id", "/jobs?name={NAME}")],
-        "name id status percent=progress.percent attempts error=error.code due=dueAt next=nextAttemptAt",
+        "name id status percent=progress.percent attempts error=error.code due=dueAt next=nextAttemptAt input=inputStart",
         new("list", "Lists jobs.", "GET /jobs",
         [
             .. Filters,
@@ -35,6 +35,11 @@ internal static class JobVerbs
             Items = "items",
         },
         new("count", "Counts jobs by status.", "GET /jobs/count", Filters),
+        new("classes", "Lists the classes of jobs, with their backlogs and the age of the oldest waiting job.", "GET /job-classes")
+        {
+            Items = "items",
+            Columns = "name waiting age=ageSeconds later running retrying failed paused=pause.since",
+        },
         new("get", "Shows a job with its input, context, progress, error and failed attempts.", "GET /jobs/{NAME}/{ID}") { View = Show },
         new(
             "enqueue",

@@ -26,6 +26,11 @@ internal sealed class ManySagasCommand
         Description = "Like --retrying, but also sagas that wait after a refusal. That uses one of their attempts.",
     };
 
+    private readonly Option<string?> _notExecuted = new("--not-executed")
+    {
+        Description = "Confirms that the calls of this step were not executed. Needs --definition, --step and --code doubt-expired.",
+    };
+
     private readonly Option<string?> _status = VerbCommand.ToOption(new(Place.Query, "status", "Only sagas with this status.")
     {
         Words = ["running", "waiting", "stuck", "paused"],
@@ -50,7 +55,8 @@ internal sealed class ManySagasCommand
     internal static Command RetryAll(GlobalOptions global)
     {
         var itself = new ManySagasCommand(global, SagaVerb.Retry);
-        return itself.Create("Retries all stuck sagas that match, and prints the outcome of each.", itself._retrying, itself._afterRefusal);
+        Option[] own = [itself._retrying, itself._afterRefusal, itself._notExecuted];
+        return itself.Create("Retries all stuck sagas that match, and prints the outcome of each.", own);
     }
 
     internal static Command CancelAll(GlobalOptions global)
@@ -116,18 +122,31 @@ internal sealed class ManySagasCommand
         if (!Retries) return request.With("status", parsed.GetValue(_status));
 
         var isRetrying = parsed.GetValue(_retrying) || parsed.GetValue(_afterRefusal);
+        if (parsed.GetValue(_notExecuted) is { } step && (isRetrying || !MayConfirm(parsed, step)))
+        {
+            throw new UsageException(
+                "--not-executed is for the stuck sagas of one step whose doubt has expired. "
+                + "Filter by --definition, by the same --step, and by --code doubt-expired.");
+        }
+
         return isRetrying ? request.With("retrying", "true") : request.With("status", "stuck");
     }
 
+    private bool MayConfirm(ParseResult parsed, string step)
+        => BulkRules.MayConfirm(step, FilterOf(parsed, "definition"), FilterOf(parsed, "step"), FilterOf(parsed, "code"));
+
+    private string? FilterOf(ParseResult parsed, string name) => parsed.GetValue(_filters.Single(pair => pair.Part.Option == name).Option);
+
     private BulkRules RulesOf(ParseResult parsed)
-    {
-        var code = parsed.GetValue(_filters.Single(pair => pair.Part.Option == "code").Option);
-        return new BulkRules(_verb, code == SagaErrorCodes.Restored, parsed.GetValue(_afterRefusal));
-    }
+        => new(_verb, FilterOf(parsed, "code") == SagaErrorCodes.Restored, parsed.GetValue(_afterRefusal))
+        {
+            ConfirmsNotExecuted = parsed.GetValue(_notExecuted) is not null,
+        };
 
     private static string AdviceFor(BulkSkip skip) => skip switch
     {
-        BulkSkip.DoubtExpired => "Look up each call at its target. Then use 'actors saga mark-done', or 'retry' with --not-executed STEP.",
+        BulkSkip.DoubtExpired => "Look up each call at its target. Use 'actors saga mark-done' for those that were executed. "
+            + "For the others, use 'retry' or 'retry-all' with --not-executed STEP.",
         BulkSkip.KeyTaken => "Another saga has used their keys. Look up each call at its service, and then act on that saga.",
         BulkSkip.Restored => "Check at their targets what was done and undone. To let them go on, add --code restored.",
         BulkSkip.AfterRefusal => "A retry would use one of the attempts that they have left. To do that, add --after-refusal.",
@@ -196,7 +215,13 @@ internal sealed class ManySagasCommand
         }
     }
 
-    private JsonObject BodyOf(ParseResult parsed) => parsed.GetValue(_reason) is { } reason ? new() { ["reason"] = reason } : [];
+    private JsonObject BodyOf(ParseResult parsed)
+    {
+        JsonObject body = [];
+        if (parsed.GetValue(_reason) is { } reason) body["reason"] = reason;
+        if (parsed.GetValue(_notExecuted) is { } step) body["notExecuted"] = step;
+        return body;
+    }
 
     private static JsonObject RowOf(JsonNode saga, string outcome, string? detail = null) => new()
     {

@@ -75,6 +75,9 @@ internal static class SagaHealth
             SagaErrorCodes.DoubtExpired when $"{sagas["direction"]}" == "backward"
                 => "Look up each call at its target. Use mark-done when the step is undone, if necessary by hand. "
                     + $"If the call was not executed, retry with --not-executed {Shell.Word(step)}. See: {show}",
+            SagaErrorCodes.DoubtExpired when !isOne
+                => $"Look up each call at its target, and use mark-done for those that were executed. "
+                    + $"For all others: {retry} --not-executed {Shell.Word(step)}",
             SagaErrorCodes.DoubtExpired
                 => $"Look up each call at its target, then use mark-done, or retry with --not-executed {Shell.Word(step)}. See: {show}",
             SagaErrorCodes.Restored => $"Check at the targets what was done and undone, then use retry or compensate. See: {show}",

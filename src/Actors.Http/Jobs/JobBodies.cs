@@ -24,6 +24,7 @@ internal static class JobBodies
         job.Error is { } error ? new JobErrorBody(error.Code, mayRead ? error.Detail : Hidden) : null,
         job.Progress is { } progress ? new JobProgressBody(progress.Percent, mayRead ? progress.Message : null) : null,
         mayRead && job.Input.Length > 0 ? SagaBodies.Json(job.Input) : null,
+        mayRead && !job.IsPurged ? job.InputStart : null,
         mayRead && job.Context.Count > 0 ? job.Context : null,
         mayRead && !job.Tags.IsDefaultOrEmpty ? job.Tags : null,
         job.IsPurged ? true : null,
@@ -71,7 +72,7 @@ internal static class JobBodies
     /// <param name="NextCursor">The cursor of the next page. Left out if there is none.</param>
     internal sealed record RetriedJobsBody(int Retried, IReadOnlyList<SkippedJobBody> NotRetried, string? NextCursor);
 
-    /// <summary>A failed job that was not retried.</summary>
+    /// <summary>A job that an action on several jobs has not changed.</summary>
     /// <param name="Name">Its name.</param>
     /// <param name="Id">Its id.</param>
     /// <param name="Detail">Why, and what to do.</param>
@@ -90,6 +91,7 @@ internal static class JobBodies
     /// <param name="Error">Why it is retried, has failed, was cancelled, or is held back.</param>
     /// <param name="Progress">What it has last reported.</param>
     /// <param name="Input">Its input, with '***' instead of secrets. Left out in lists.</param>
+    /// <param name="InputStart">Only in lists: the first 120 characters of that JSON.</param>
     /// <param name="Context">The context of the request that enqueued it.</param>
     /// <param name="Tags">The tags that it was enqueued with.</param>
     /// <param name="Purged">True if its data was erased.</param>
@@ -108,6 +110,7 @@ internal static class JobBodies
         JobErrorBody? Error,
         JobProgressBody? Progress,
         JsonElement? Input,
+        string? InputStart,
         IReadOnlyDictionary<string, string>? Context,
         IReadOnlyList<string>? Tags,
         bool? Purged,

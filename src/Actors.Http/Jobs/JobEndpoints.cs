@@ -15,8 +15,6 @@ namespace Actors.Jobs;
 /// <summary>Jobs over HTTP. A job needs the rights of the saga with its name.</summary>
 internal static class JobEndpoints
 {
-    private const int RetriesAtOnce = 16;
-
     internal static void MapJobs(this IEndpointRouteBuilder v1)
     {
         var jobs = v1.MapGroup("/jobs").WithTags("Jobs");
@@ -34,12 +32,11 @@ internal static class JobEndpoints
             .Produces<JobBody>(StatusCodes.Status202Accepted)
             .ProducesProblems(ActorsErrorCode.NotFound, SagaNotCancellable, SagaActionConflict, PreconditionFailed, RequestIdReused);
         jobs.MapGet("", ListAsync).WithName("ListJobs")
-            .WithSummary("Lists jobs by name, status, id prefix, error code and tag, without their inputs.")
+            .WithSummary("Lists jobs by name, status, id prefix, error code and tag, with only the start of their inputs.")
             .ProducesProblems(InvalidCursor);
         jobs.MapGet("/count", CountAsync).WithName("CountJobs").WithSummary("Counts jobs by status, with the same filters as the list.");
-        jobs.MapPost("/actions/retry", RetryManyAsync).WithName("RetryJobs")
-            .WithSummary("Retries one page of the failed jobs that match. Repeat it with the cursor until there is none.")
-            .ProducesProblems(InvalidCursor, RequestIdReused);
+        jobs.MapBulkActions();
+        v1.MapJobStatistics();
     }
 
     private static async Task<Versioned<JobBody>> EnqueueAsync(
@@ -126,45 +123,6 @@ internal static class JobEndpoints
             .ConfigureAwait(false);
         return TypedResults.Ok(new JobCountBody(counts.Values.Sum(), counts.ToDictionary(one => WireNames.Of(one.Key), one => one.Value)));
     }
-
-    private static async Task<Ok<RetriedJobsBody>> RetryManyAsync(
-        HttpContext http, ActorsClient actors, JobFilter filter, Page page, IdempotencyKey key, OptionalBody<RetryJobsBody> body)
-    {
-        var request = filter.Request with { Status = JobStatus.Failed, Limit = page.Limit, Cursor = page.Cursor };
-        var found = await actors.Jobs.ListAsync(request, http.RequestAborted).ConfigureAwait(false);
-        var rules = new BulkRules(SagaVerb.Retry, NamesRestored: request.Code == SagaErrorCodes.Restored, NamesRefused: false);
-        var requestId = key.Value ?? Guid.NewGuid().ToString("N");
-        var retry = new ActOnSaga { Verb = SagaVerb.Retry, Reason = body.Value?.Reason, RequestId = requestId };
-
-        List<SkippedJobBody> skipped = [];
-        foreach (var batch in found.Items.Chunk(RetriesAtOnce))
-        {
-            var outcomes = await Task.WhenAll(batch.Select(RetryAsync)).ConfigureAwait(false);
-            skipped.AddRange(outcomes.OfType<SkippedJobBody>());
-        }
-
-        return TypedResults.Ok(new RetriedJobsBody(found.Items.Length - skipped.Count, skipped, found.NextCursor));
-
-        async Task<SkippedJobBody?> RetryAsync(JobDescription job)
-        {
-            var skip = rules.Check(job.Error?.Code, isInDoubt: false, waitsAfterRefusal: false);
-            if (skip is not null) return new SkippedJobBody(job.Name, job.Id, Explain(skip.Value));
-            try
-            {
-                var listed = retry with { IfVersion = job.Version };
-                await actors.Jobs.Get(job.Name, job.Id).Saga.ActAsync(listed, http.RequestAborted).ConfigureAwait(false);
-                return null;
-            }
-            catch (ActorsException refused) when (refused.Code is PreconditionFailed or SagaActionConflict or ActorsErrorCode.NotFound)
-            {
-                return new SkippedJobBody(job.Name, job.Id, "It has changed since it was listed, or no silo has its class.");
-            }
-        }
-    }
-
-    private static string Explain(BulkSkip skip) => skip == BulkSkip.Restored
-        ? "It may have run in the time that a restore has lost. Check that, and then retry it alone, or filter by the code 'restored'."
-        : "It may have run, and a repeat may no longer be recognized. Check that, and then act on this job.";
 
     private static Versioned<JobBody> Answer(HttpContext http, JobDescription job, int status)
         => new(Of(job, Caller.Can(http, Verb.Read)), job.Version, status: status);

@@ -148,7 +148,8 @@ internal static class SagaBodies
     /// <summary>An operator's action on several sagas.</summary>
     /// <param name="Reason">Why. Kept in their histories.</param>
     /// <param name="AfterRefusal">With 'retry': also retries sagas that wait after a refusal. That uses one of their attempts.</param>
-    internal sealed record SagasActionBody(string? Reason = null, bool? AfterRefusal = null);
+    /// <param name="NotExecuted">With 'retry': the filter's step. Confirms that its calls with 'doubt-expired' were not executed.</param>
+    internal sealed record SagasActionBody(string? Reason = null, bool? AfterRefusal = null, string? NotExecuted = null);
 
     /// <summary>The result of an action on several sagas.</summary>
     /// <param name="Changed">The number of sagas that have accepted the action.</param>

@@ -45,7 +45,7 @@ internal static class SagaEndpoints
         sagas.MapPost("/actions/{verb}", ActOnManyAsync).WithName("ActOnSagas")
             .WithSummary("Executes an operator's action on the sagas of one page, with the same filters as the list."
                 + " Repeat it with the cursor until there is none. Without a status, 'retry' finds stuck sagas, and 'resume' paused ones."
-                + " It never ends a doubt: sagas that need a decision of their own are listed in 'skipped'.")
+                + " Only 'notExecuted' ends a doubt. Sagas that need a decision of their own are listed in 'skipped'.")
             .ProducesProblems(InvalidCursor, RequestIdReused);
         v1.MapSagaDefinitions();
     }
@@ -165,6 +165,8 @@ internal static class SagaEndpoints
             };
         }
 
+        var notExecuted = body.Value?.NotExecuted;
+        if (notExecuted is not null) SagaSkips.CheckConfirmation(known, request, notExecuted);
         var found = await actors.Sagas.ListAsync(request, cancellationToken).ConfigureAwait(false);
         if (known == SagaVerb.MarkDone)
         {
@@ -173,7 +175,10 @@ internal static class SagaEndpoints
 
         var requestId = key.Value ?? Guid.NewGuid().ToString("N");
         var changed = 0;
-        var rules = new BulkRules(known, request.Code == SagaErrorCodes.Restored, body.Value?.AfterRefusal is true);
+        var rules = new BulkRules(known, request.Code == SagaErrorCodes.Restored, body.Value?.AfterRefusal is true)
+        {
+            ConfirmsNotExecuted = notExecuted is not null,
+        };
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(found.Items.Where(saga => rules.Check(saga) is null), parallel, ActAsync).ConfigureAwait(false);
 
@@ -186,7 +191,14 @@ internal static class SagaEndpoints
             // Otherwise a restored saga could compensate before it has said that it needs a review.
             if (known == SagaVerb.Compensate && saga.Status != SagaStatus.Stuck) return;
 
-            var command = new ActOnSaga { Verb = known, Reason = body.Value?.Reason, RequestId = requestId, IfVersion = saga.Version };
+            var command = new ActOnSaga
+            {
+                Verb = known,
+                Reason = body.Value?.Reason,
+                NotExecuted = notExecuted,
+                RequestId = requestId,
+                IfVersion = saga.Version,
+            };
             try
             {
                 await actors.Sagas.Get(saga.Definition, saga.Id).ActAsync(command, attempt).ConfigureAwait(false);

@@ -9,6 +9,17 @@ internal static class SagaSkips
     internal static SagaBodies.SkippedSagaBody? Describe(SagaDescription saga, BulkRules rules)
         => rules.Check(saga) is { } skip ? new(saga.Definition, saga.Id, WireNames.Of(skip), Explain(skip)) : null;
 
+    /// <summary>Checks that a confirmation for many sagas is about the expired doubts of one step.</summary>
+    /// <exception cref="RefusedException">It is not.</exception>
+    internal static void CheckConfirmation(SagaVerb verb, ListSagas filter, string notExecuted)
+    {
+        if (verb != SagaVerb.Retry) throw RequestHeaders.Refuse("Only 'retry' takes 'notExecuted'.");
+        if (filter.Statuses is [SagaStatus.Stuck] && BulkRules.MayConfirm(notExecuted, filter.Definition, filter.Step, filter.Code)) return;
+        throw RequestHeaders.Refuse(
+            "'notExecuted' is for the stuck sagas of one step whose doubt has expired. Nothing was changed. "
+            + "Filter by 'definition', by the same 'step', and by 'code=doubt-expired'.");
+    }
+
     private static string Explain(BulkSkip skip) => skip switch
     {
         BulkSkip.DoubtExpired => "The target has forgotten a call in doubt. Look it up there. "

@@ -132,6 +132,10 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["ActOnJob"] = One(Sagas, Verb.Operate, "name", "id"),
         ["ActOnJobClass"] = request => new Need(Sagas, Verb.Operate, $"{request.RouteValues["name"]}/", IsPrefix: true),
         ["RetryJobs"] = SomeSagas(Verb.Operate, "name"),
+        ["CancelJobs"] = SomeSagas(Verb.Operate, "name"),
+
+        // It has no data of any job, and shows what needs attention, like the overview.
+        ["ListJobClasses"] = One(Cluster, Verb.See),
 
         ["DescribeSchedule"] = One(Schedules, Verb.See, "name"),
         ["ListSchedules"] = Many(Schedules, Verb.See),

@@ -20,6 +20,9 @@ internal static class JobServices
         services.TryAddSingleton<JobSilos>();
         services.TryAddSingleton<IPlacementNeeds>(provider => provider.GetRequiredService<JobSilos>());
         services.AddGrainService<JobInputService>();
+        services.TryAddSingleton<JobRates>();
+        services.TryAddSingleton<JobCounter>();
+        services.AddHostedService<JobMonitor>();
         return services;
     }
 }

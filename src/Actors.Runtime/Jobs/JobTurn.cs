@@ -9,7 +9,7 @@ namespace Actors.Jobs;
 
 /// <summary>What the jobs of a silo share.</summary>
 internal sealed record JobLimiters(
-    JobRoom Room, JobSlots Slots, PermitQueues Permits, JobPauses Pauses, StoreListings Store, HostShutdown Shutdown);
+    JobRoom Room, JobSlots Slots, PermitQueues Permits, JobPauses Pauses, StoreListings Store, HostShutdown Shutdown, JobRates Rates);
 
 /// <summary>
 /// Connects one activation of a job to its silo's limits and to the queue. A write gives the job a driver only together with a ticket.
@@ -85,6 +85,9 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
             _ => StepSender.HeldBack(MayBePaused),
         };
     }
+
+    /// <summary>Is called once for each write that is durable.</summary>
+    internal void OnWritten(SagaState? before, SagaState? after) => silo.Rates.Note(before, after);
 
     internal void OnDriverStarted() => _isDriving = true;
 

@@ -25,7 +25,7 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
     }
 
     // Scans are short, and must not wait behind long lists.
-    public IEntryScanner? Scanner => tags.IsComplete ? field ??= new PostgresEntryScanner(source) : null;
+    public IEntryScanner? Scanner => tags.IsComplete ? field ??= new PostgresEntryScanner(source, lists) : null;
 
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken) => PostgresPages.ReadAsync(
         source,

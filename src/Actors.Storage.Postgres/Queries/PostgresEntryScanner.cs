@@ -4,7 +4,7 @@ using Npgsql;
 namespace Actors.Storage.Postgres.Queries;
 
 /// <summary>Scans the table of tags, with one statement for all ranges.</summary>
-internal sealed class PostgresEntryScanner(GuardedSource source) : IEntryScanner
+internal sealed class PostgresEntryScanner(GuardedSource source, GuardedSource lists) : IEntryScanner
 {
     // These statements have one good plan whatever their values are, and are sent often.
     private const string Plan =
@@ -51,6 +51,16 @@ internal sealed class PostgresEntryScanner(GuardedSource source) : IEntryScanner
             Sql.Long(scan.NameLength),
             Sql.Long(scan.GroupsMax),
             Sql.Text(EntryTags.Top));
+    }
+
+    public async Task<long> CountAsync(EntryScan scan, UnitSet? share, CancellationToken cancellationToken)
+    {
+        var rows = await PostgresPages.ReadAsync(lists, Plan, share, Compose, row => row.GetInt64(0), cancellationToken)
+            .ConfigureAwait(false);
+        return rows[0];
+
+        NpgsqlBatchCommand Compose(bool filters) => Sql.Command(
+            $"select count(*) from ({Range("$1", "$2", "$3", filters)}) e", Sql.Text(scan.From), Sql.Text(scan.To), Sql.Long(scan.Limit));
     }
 
     private static string Range(string from, string to, string limit, bool filters)

@@ -9,7 +9,7 @@ internal sealed class SqliteEntryIndex(SqliteThread reader, SqliteThread lister,
     private const string WithTag = $"{SqliteEntryScan.InPrefix} and t.kind = $3 and t.tag = $4 order by t.key";
 
     // Scans are short, and must not wait behind a long count.
-    public IEntryScanner Scanner => new SqliteEntryScanner(reader, clock);
+    public IEntryScanner Scanner => new SqliteEntryScanner(reader, lister, clock);
 
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken)
         => lister.RunAsync<IReadOnlyList<IndexRegistration>>(Registrations, cancellationToken);

@@ -15,6 +15,11 @@ internal sealed class MemoryEntryScanner(MemoryTables tables, Lock gate, TimePro
         lock (gate) return Task.FromResult(EntryGroups.Read(scan, Read));
     }
 
+    public Task<long> CountAsync(EntryScan scan, UnitSet? share, CancellationToken cancellationToken)
+    {
+        lock (gate) return Task.FromResult(tables.EntriesIn(scan.From, scan.To).Take(scan.Limit).LongCount());
+    }
+
     private List<ScannedEntry> Read(EntryScan scan)
     {
         var now = clock.GetUtcNow();

@@ -32,4 +32,10 @@ internal interface IEntryScanner
     /// <param name="share">The units that the database answers for. Null: all of its rows.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     Task<List<ScannedEntry>> ScanGroupsAsync(GroupScan scan, UnitSet? share, CancellationToken cancellationToken);
+
+    /// <summary>Counts the entries of a scan. That can take long, so it waits with the lists and delays no other read.</summary>
+    /// <param name="scan">The scan.</param>
+    /// <param name="share">The units that the database answers for. Null: all of its rows.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    Task<long> CountAsync(EntryScan scan, UnitSet? share, CancellationToken cancellationToken);
 }

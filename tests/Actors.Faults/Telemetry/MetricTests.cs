@@ -27,10 +27,10 @@ public sealed class MetricTests
         var asked = expressions.SelectMany(one => Boards.MetricsOf(one.Expression).Select(name => (one.File, Name: name))).Distinct().ToList();
         Assert.True(asked.Select(one => one.Name).Distinct().Count() >= 45, $"only {asked.Count} names were read");
 
-        // This store was never backed up, SQLite shows no transactions, and a silo has no outbox.
+        // This store was never backed up, SQLite shows no transactions, and this silo has no outbox and no jobs.
         string[] absent =
         [
-            "actors_store_backup_age_seconds", "actors_store_transaction_age_seconds",
+            "actors_store_backup_age_seconds", "actors_store_transaction_age_seconds", "actors_job_age_seconds",
             "actors_outbox_failed", "actors_outbox_age_seconds", "actors_outbox_unreachable",
         ];
         Assert.Equal(absent, asked.Select(one => one.Name).Except(metrics.Names));

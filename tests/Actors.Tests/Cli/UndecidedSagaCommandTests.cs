@@ -28,6 +28,21 @@ public sealed class UndecidedSagaCommandTests(UndecidedSagas sagas) : IClassFixt
     }
 
     [Fact]
+    public async Task Retry_all_confirms_the_expired_doubts_of_one_step()
+    {
+        await using var own = new UndecidedSagas();
+        await own.InitializeAsync();
+
+        var output = await RunAsync(own.Node, """
+            actors saga retry-all --all --not-executed pay; echo "all: $?"
+            actors saga retry-all --definition expired --step pay --code doubt-expired --not-executed pay; echo "one step: $?"
+            """);
+
+        Assert.Matches("(?s)all: 2.*expired +1 [^\n]* retried.*one step: 0", output);
+        await own.HasAsync("expired", "http-303");
+    }
+
+    [Fact]
     public async Task Actions_name_their_step()
     {
         var output = await RunAsync("""

@@ -29,6 +29,19 @@ public abstract partial class RecordDatabaseSpec
         Assert.Equal(["a1g", "a2g", "b1g", "c1g", "c2g"], found.Select(one => one.Key));
     }
 
+    [Theory]
+    [InlineData("a/", int.MaxValue, 3)]
+    [InlineData("a/", 2, 2)]
+    [InlineData("c/", 2, 0)]
+    public async Task A_count_has_the_entries_of_its_range_up_to_its_limit(string prefix, int limit, long expected)
+    {
+        await CommitAsync(WithEntry("one", "a/1"), WithEntry("same", "a/1"), WithEntry("two", "a/2"), WithEntry("other", "b/1"));
+
+        var count = await Store.Entries!.ScanAsync(0, (scanner, share) => scanner.CountAsync(Range(prefix, limit), share, Cancel));
+
+        Assert.Equal(expected, count);
+    }
+
     private static RecordWrite WithEntry(string key, string entry) => Insert(Key(key)) with { Tags = [EntryTags.Of(entry)] };
 
     private static EntryScan Range(string prefix, int limit) => new(EntryTags.Of(prefix), EntryTags.Of(prefix) + EntryTags.Top, limit);

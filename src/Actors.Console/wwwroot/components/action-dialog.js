@@ -14,7 +14,8 @@ const action = observable(null);
  * @param {'required' | 'optional'} [options.reason] Whether to ask for a reason, which is stored with the action.
  * @param {string} [options.reasonPlace] Says where the reason goes, if not into the history.
  * @param {unknown} [options.fields] Other fields.
- * @param {(values: any) => Promise<{ problem?: any }>} options.run Gets the values of the fields.
+ * @param {(values: any, closed: AbortSignal) => Promise<{ problem?: any }>} options.run Gets the values of the fields. An action with many
+ *   requests stops when the dialog is closed.
  * @param {string} options.done The message when it has succeeded.
  */
 export const confirmAction = options => action.set(options);
@@ -35,7 +36,12 @@ export function ActionDialog() {
   const submit = async event => {
     event.preventDefault();
     setIsBusy(true);
-    const response = await options.run(Object.fromEntries(new FormData(event.target)));
+    const closing = new AbortController();
+    dialog.current.addEventListener('close', () => closing.abort(), { once: true });
+    const response = await options.run(Object.fromEntries(new FormData(event.target)), closing.signal);
+
+    // Another action may have the dialog by now.
+    if (closing.signal.aborted) return notify(response.problem?.title ?? options.done);
     setIsBusy(false);
     if (response.problem) return setProblem(response.problem);
     close();

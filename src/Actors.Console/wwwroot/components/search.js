@@ -42,7 +42,7 @@ function SearchBox() {
   };
   return html`
     <label><${Icon} name="search" /><input role="combobox" aria-expanded="true" aria-controls="results" aria-label="Search"
-      aria-activedescendant=${results.length > 0 ? `result-${selected}` : undefined} placeholder="The beginning of a name or id"
+      aria-activedescendant=${results.length > 0 ? `result-${selected}` : undefined} placeholder="The beginning of a name or id, or the tag of a job"
       value=${text} onInput=${input} onKeyDown=${press} autofocus spellcheck="false" autocomplete="off" /></label>
     <ul id="results" role="listbox" aria-label="Results" ref=${list}>${results.map((result, i) => html`
       <li key=${result.href} id=${`result-${i}`} role="option" aria-selected=${String(i === selected)}
@@ -62,10 +62,12 @@ function useResults(prefix) {
   const entities = useAllData(prefix ? types.map(({ type }) => path(`/v1/entities/${encode(type)}`, { view: 'summary' })) : [], 60).flatMap(items);
   const sagas = items(useData(path('/v1/sagas'), 60));
   const jobs = items(useData(path('/v1/jobs'), 60));
+  const tagged = items(useData(prefix ? `/v1/jobs${query({ tag: prefix, limit: resultsMax })}` : null, 60))
+    .filter(job => !jobs.some(found => found.name === job.name && found.id === job.id));
   const matchingPages = pages.filter(page => page.includes(prefix.toLowerCase()));
   return [
     ...sagas.map(saga => result('Saga', `${saga.definition} / ${saga.id}`, saga.status, link('sagas', [saga.definition, saga.id]))),
-    ...jobs.map(job => result('Job', `${job.name} / ${job.id}`, job.status, link('jobs', [job.name, job.id]))),
+    ...[...tagged, ...jobs].map(job => result('Job', `${job.name} / ${job.id}`, job.status, link('jobs', [job.name, job.id]))),
     ...locks.map(lock => result('Lock', lock.name, lock.holders[0]?.owner ?? 'free', link('locks', [lock.name]))),
     ...roles.map(role => result('Role', role.role, role.leader ?? 'no leader', link('leaders', [role.role]))),
     ...groups.map(group => result('Group', group.group, `${group.members.length} members`, link('leaders', ['groups', group.group]))),

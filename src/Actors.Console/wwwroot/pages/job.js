@@ -1,13 +1,14 @@
 import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall, Context, Properties } from '../components/controls.js';
+import { ActionButton, ApiCall, Context, CopyButton, Properties } from '../components/controls.js';
 import { Json } from '../components/json.js';
-import { DetailsHeader, NoDetails } from '../components/layout.js';
+import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { JobStatus } from '../components/status.js';
 import { execute, useData } from '../lib/data.js';
 import { readTypedJson, writeJson } from '../lib/json.js';
+import { useObservable } from '../lib/observable.js';
 import { useRefusal } from '../lib/rights.js';
 import { encode, link } from '../lib/route.js';
-import { Time } from '../lib/time.js';
+import { Time, clock, duration } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 
 /**
@@ -21,7 +22,11 @@ import { html } from '../lib/ui.js';
  * @property {{ code: string, detail: string }} [error]
  * @property {{ percent: number, message?: string }} [progress]
  * @property {unknown} [input]
+ * @property {string} [inputStart]
+ * @property {string[]} [tags]
  */
+
+/** @typedef {{ number: number, at: string, code: string, detail: string }} FailedAttempt */
 
 const finalStatuses = ['succeeded', 'cancelled'];
 
@@ -37,10 +42,11 @@ export function Job({ name, id }) {
   const isFinal = finalStatuses.includes(job.status);
   const time = (/** @type {string | undefined} */ at) => at && html`<${Time} at=${at} />`;
   const facts = {
+    Key: job.key,
     Enqueued: time(job.enqueuedAt),
     Due: job.dueAt === job.enqueuedAt ? undefined : time(job.dueAt),
     'Failed attempts': job.attempts || undefined,
-    'Next attempt': time(job.nextAttemptAt),
+    'Next attempt': job.nextAttemptAt && html`<${NextAttempt} at=${job.nextAttemptAt} />`,
     [isFinal ? 'Ended' : 'Failed']: isFinal || job.status === 'failed' ? time(job.updatedAt) : undefined,
   };
   return html`
@@ -57,23 +63,43 @@ export function Job({ name, id }) {
     ${refusal && html`<p class="soft">You may not read the data of this job. ${refusal}</p>`}
     <${Context} values=${job.context} />
     ${job.input !== undefined && html`<section class="block"><h2>Input</h2><${Json} value=${job.input} /></section>`}
+    ${job.failedAttempts?.length > 0 && html`<${FailedAttempts} attempts=${job.failedAttempts} />`}
+    ${job.stackTrace && html`<section class="block"><h2>Last stack trace</h2>
+      <${CopyButton} text=${job.stackTrace} label="Copy the stack trace" />
+      <pre class="stack-trace" tabindex="0" role="region" aria-label="Last stack trace">${job.stackTrace}</pre></section>`}
     <${ApiCall} path=${path} />`;
 }
+
+/** @param {{ at: string }} props */
+function NextAttempt({ at }) {
+  const left = Date.parse(at) - useObservable(clock);
+  return html`<${Time} at=${at} /> <span class="soft">${left >= 1000 ? `in ${duration(left)}` : 'is due'}</span>`;
+}
+
+/** @param {{ attempts: FailedAttempt[] }} props The oldest comes first. */
+const FailedAttempts = ({ attempts }) => html`<section class="block"><h2>Last failed attempts</h2>
+  <${DetailsTable} label="Last failed attempts" kind="attempts">
+    <thead><tr><th>Attempt</th><th>Time</th><th>Error</th></tr></thead>
+    <tbody>${attempts.toReversed().map(({ number, at, code, detail }) => html`<tr key=${`${at}/${number}`}>
+      <td>${number}</td><td><${Time} at=${at} /></td><td><b>${code}</b> ${detail}</td></tr>`)}</tbody>
+  <//></section>`;
 
 /** @param {{ path: string, job: JobBody }} props */
 function Actions({ path, job }) {
   const shown = job.input === undefined ? undefined : writeJson(job.input, 2);
+  const waitsForTime = useObservable(clock, now => Date.parse(job.nextAttemptAt ?? '') > now);
   const isRestored = job.error?.code === 'restored';
   const act = (/** @type {string} */ verb, /** @type {object} */ body) =>
     execute('POST', `${path}/actions/${verb}`, body, { 'If-Match': `"${job.version}"` });
+  const label = job.status === 'failed' ? 'Retry' : 'Run now';
   const retry = () => confirmAction({
-    title: `Retry ${job.id}`,
+    title: job.status === 'failed' ? `Retry ${job.id}` : `Run ${job.id} now`,
     text: html`<p>The job runs as soon as its limits allow, and gets all its attempts again.</p>
       ${isRestored && html`<p>It may have run in the time that a restore has lost. Check that first.</p>`}`,
     fields: shown && job.status === 'failed'
       && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${shown}</textarea></label>`,
     reason: 'optional',
-    button: 'Retry',
+    button: label,
     run: async ({ reason, input }) => {
       let edited;
       try {
@@ -84,7 +110,7 @@ function Actions({ path, job }) {
 
       return act('retry', { reason: reason || undefined, input: edited });
     },
-    done: 'The job is retried.',
+    done: 'The job runs as soon as its limits allow.',
   });
   const cancel = () => confirmAction({
     title: `Cancel ${job.id}`,
@@ -98,6 +124,6 @@ function Actions({ path, job }) {
   const needs = `sagas:operate:${job.name}/${job.id}`;
   return html`
     ${job.status === 'failed' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
-    ${job.nextAttemptAt && html`<${ActionButton} needs=${needs} onClick=${retry}>Run now…<//>`}
+    ${waitsForTime && html`<${ActionButton} needs=${needs} onClick=${retry}>Run now…<//>`}
     <${ActionButton} needs=${needs} onClick=${cancel}>Cancel…<//>`;
 }

@@ -88,18 +88,30 @@ function explain(count, skipped) {
   ].filter(Boolean).join(' ');
 }
 
+/**
+ * An operator can only have checked the calls of one step.
+ * @param {{ definition?: string, step?: string, code?: string }} filter
+ */
+const mayConfirm = ({ definition, step, code }) => Boolean(definition && step) && code === 'doubt-expired';
+
 /** Retries all stuck sagas that match the filter, also those that the list does not show. */
 const retryAll = (count, filter) => confirmAction({
   title: `Retry ${count} sagas`,
   text: html`<p>Each saga repeats the step at which it is stuck. If the cause still exists, it gets stuck again.</p>
-    <p>Sagas with the error doubt-expired are skipped. So are those with restored, unless you filter by that code.</p>`,
+    ${mayConfirm(filter) ? html`<p>The target has forgotten these calls, so a repeat could execute them twice.</p>
+      <p>Look them up there, and first mark those as done that were executed. A saga that compensates skips the undo of its call.</p>`
+    : html`<p>Sagas with the error restored are skipped, unless you filter by that code.</p>
+      <p>So are those with doubt-expired, unless you filter by that code, a definition and a step.</p>`}`,
+  fields: mayConfirm(filter) && html`<label class="check"><input type="checkbox" name="notExecuted" value=${filter.step} required />
+    None of these calls was executed</label>`,
   reason: 'optional',
   button: 'Retry all',
-  run: async ({ reason }) => {
+  run: async ({ reason, notExecuted }) => {
+    const body = { reason: reason || undefined, notExecuted };
     let cursor, refused = 0;
     const skipped = [];
     do {
-      const { data, problem } = await execute('POST', `/v1/sagas/actions/retry${query({ ...filter, cursor })}`, reason ? { reason } : {});
+      const { data, problem } = await execute('POST', `/v1/sagas/actions/retry${query({ ...filter, cursor })}`, body);
       if (problem) return { problem };
       cursor = data.nextCursor;
       refused += data.notChanged;

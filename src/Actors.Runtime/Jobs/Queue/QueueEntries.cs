@@ -27,6 +27,13 @@ internal static class QueueEntries
         return new EntryScan(from is { } time ? queue + QueuedEntry.WriteTime(time) : queue, queue + EntryTags.Top, limit);
     }
 
+    /// <summary>Selects all jobs of a class whose time has come, and all others.</summary>
+    internal static (EntryScan Due, EntryScan Later) SplitAt(string name, DateTimeOffset now)
+    {
+        var later = Oldest(name, now + TimeSpan.FromMicroseconds(1), int.MaxValue);
+        return (later with { From = QueuedEntry.Of(name), To = later.From }, later);
+    }
+
     /// <summary>Selects the jobs of a class that follow an entry, and have another time or lock.</summary>
     internal static EntryScan After(string name, string entry, int limit)
         => new($"{entry}\u0001", QueuedEntry.Of(name) + EntryTags.Top, limit);

@@ -38,9 +38,11 @@ internal sealed class SagaCommitter(
     internal async Task<MachineReply> CommitAsync(Func<DecisionContext, SagaDecision> decide, RequestIdentity<MachineReply>? request = null)
     {
         MachineReply? reply = null;
+        SagaState? before = null;
         try
         {
-            reply = await cell.ExecuteAsync((image, now) => Decide(image, now, decide), request);
+            reply = await cell.ExecuteAsync(DecideOn, request);
+            if (reply.HasWritten) Turn?.OnWritten(before, reply.Image.State);
         }
         finally
         {
@@ -53,6 +55,12 @@ internal sealed class SagaCommitter(
         }
 
         return reply;
+
+        SagaDecision DecideOn(RecordImage<SagaState> image, Moment now)
+        {
+            before = image.State;
+            return Decide(image, now, decide);
+        }
     }
 
     /// <summary>Commits a decision for a caller. If it writes nothing, it rests on memory alone, so the store must confirm that.</summary>

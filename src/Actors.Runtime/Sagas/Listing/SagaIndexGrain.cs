@@ -183,6 +183,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         var plan = state.IsFinal() ? null : registry.PlanOf(state);
         if (plan is null && state.Phase() == SagaPhase.Waiting) unread.Add(SagaVersion.Of(state));
         var saga = SagaDescriptions.Of(row.Key.Key, state, plan);
+        if (request.IsJob is true) saga = saga with { InputStart = JobInputs.StartOf(saga.Input) };
         return request.IsSummary ? saga with { Input = "", Result = null } : saga;
     }
 

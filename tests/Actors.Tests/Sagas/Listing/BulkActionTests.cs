@@ -47,9 +47,28 @@ public sealed class BulkActionTests(UndecidedSagas sagas) : IClassFixture<Undeci
         await sagas.MarkRestoredAsync();
     }
 
+    [Theory]
+    [InlineData("retry?definition=unsure")]
+    [InlineData("retry?definition=unsure&step=pay&code=http-303")]
+    [InlineData("retry?step=pay&code=doubt-expired")]
+    [InlineData("retry?definition=expired&code=doubt-expired")]
+    [InlineData("retry?definition=expired&step=open&code=doubt-expired")]
+    [InlineData("mark-done?definition=expired&step=pay&code=doubt-expired&status=stuck")]
+    public async Task It_can_say_that_calls_were_not_executed_only_of_the_expired_doubts_of_one_step(string action)
+        => Assert.Equal(400, (await sagas.Node.SendAsync($"POST sagas/actions/{action}", "{'notExecuted':'pay'}")).Status);
+
     [Fact]
-    public async Task It_cannot_say_that_calls_were_not_executed()
-        => Assert.Equal(400, (await sagas.Node.SendAsync("POST sagas/actions/retry?definition=unsure", "{'notExecuted':'pay'}")).Status);
+    public async Task It_retries_expired_doubts_that_the_operator_has_confirmed()
+    {
+        await using var own = new UndecidedSagas();
+        await own.InitializeAsync();
+
+        var reply = await own.Node.OkAsync(
+            "POST sagas/actions/retry?definition=expired&step=pay&code=doubt-expired", "{'notExecuted':'pay'}");
+
+        Assert.Equal("""{"changed":1,"notChanged":0}""", reply.ToJsonString());
+        await own.HasAsync("expired", "http-303");
+    }
 
     [Theory]
     [InlineData("expired", "notExecuted")]

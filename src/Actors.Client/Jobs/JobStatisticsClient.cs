@@ -1,0 +1,13 @@
+using System.Collections.Immutable;
+using Actors.Calls;
+
+namespace Actors.Jobs;
+
+/// <summary>Reads how the cluster keeps up with each class of jobs.</summary>
+internal sealed class JobStatisticsClient(GrainCalls calls)
+{
+    private IJobStatisticsGrain Grain => calls.Grain<IJobStatisticsGrain>(JobStatistics.GrainType, JobStatistics.GrainKey);
+
+    internal Task<ImmutableArray<JobStatistics>> ListAsync(CancellationToken cancellationToken)
+        => calls.ReadAsync(attempt => Grain.ListAsync(attempt), cancellationToken);
+}

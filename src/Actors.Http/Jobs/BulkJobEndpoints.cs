@@ -1,0 +1,128 @@
+using Actors.Requests;
+using Actors.Sagas;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+using static Actors.ActorsErrorCode;
+using static Actors.Jobs.JobBodies;
+
+namespace Actors.Jobs;
+
+/// <summary>Retries or cancels one page of the jobs that match a filter, each in the version that was listed.</summary>
+internal static class BulkJobEndpoints
+{
+    private const int ActionsAtOnce = 16;
+
+    internal static void MapBulkActions(this IEndpointRouteBuilder jobs)
+    {
+        jobs.MapPost("/actions/retry", RetryAsync).WithName("RetryJobs")
+            .WithSummary("Retries one page of the failed jobs that match, or runs those with 'status=retrying' now."
+                + " Repeat it with the cursor until there is none.")
+            .ProducesProblems(InvalidCursor, RequestIdReused);
+        jobs.MapPost("/actions/cancel", CancelAsync).WithName("CancelJobs")
+            .WithSummary("Cancels one page of the jobs that match. It needs a status, and another filter or 'all' in the body."
+                + " Repeat it with the cursor until there is none.")
+            .ProducesProblems(InvalidCursor, RequestIdReused);
+    }
+
+    private static async Task<Ok<RetriedJobsBody>> RetryAsync(
+        HttpContext http,
+        ActorsClient actors,
+        JobFilter filter,
+        QueryWord<JobStatus> status,
+        Page page,
+        IdempotencyKey key,
+        OptionalBody<RetryJobsBody> body)
+    {
+        if (status.Value is not (null or JobStatus.Failed or JobStatus.Retrying))
+        {
+            throw RequestHeaders.Refuse("Only jobs with the status 'failed' or 'retrying' can be retried together. Nothing was changed.");
+        }
+
+        var request = filter.Request with { Status = status.Value ?? JobStatus.Failed, Limit = page.Limit, Cursor = page.Cursor };
+        var retry = ActionOf(SagaVerb.Retry, body.Value?.Reason, key);
+        var done = await ActAsync(actors.Jobs, request, retry, http.RequestAborted).ConfigureAwait(false);
+        return TypedResults.Ok(new RetriedJobsBody(done.Changed, done.Skipped, done.NextCursor));
+    }
+
+    private static async Task<Ok<CancelledJobsBody>> CancelAsync(
+        HttpContext http,
+        ActorsClient actors,
+        JobFilter filter,
+        QueryWord<JobStatus> status,
+        Page page,
+        IdempotencyKey key,
+        OptionalBody<CancelJobsBody> body)
+    {
+        if (status.Value is null or JobStatus.Succeeded or JobStatus.Cancelled)
+        {
+            throw RequestHeaders.Refuse("Name the jobs' status: 'scheduled', 'running', 'retrying' or 'failed'. Nothing was changed.");
+        }
+
+        if (filter.Request is { Name: null, Prefix: "", Code: null, Tag: null } && body.Value?.All is not true)
+        {
+            throw RequestHeaders.Refuse(
+                "There is no filter, so nothing was changed. Add one such as 'name', or set 'all' in the body for the jobs of all names.");
+        }
+
+        var request = filter.Request with { Status = status.Value, Limit = page.Limit, Cursor = page.Cursor };
+        var cancel = ActionOf(SagaVerb.Cancel, body.Value?.Reason, key);
+        var done = await ActAsync(actors.Jobs, request, cancel, http.RequestAborted).ConfigureAwait(false);
+        return TypedResults.Ok(new CancelledJobsBody(done.Changed, done.Skipped, done.NextCursor));
+    }
+
+    private static ActOnSaga ActionOf(SagaVerb verb, string? reason, IdempotencyKey key)
+        => new() { Verb = verb, Reason = reason, RequestId = key.Value ?? Guid.NewGuid().ToString("N") };
+
+    private static async Task<Outcome> ActAsync(JobClient jobs, ListJobs request, ActOnSaga action, CancellationToken cancellationToken)
+    {
+        var found = await jobs.ListAsync(request, cancellationToken).ConfigureAwait(false);
+        var rules = new BulkRules(action.Verb, NamesRestored: request.Code == SagaErrorCodes.Restored, NamesRefused: false);
+        List<SkippedJobBody> skipped = [];
+        foreach (var batch in found.Items.Chunk(ActionsAtOnce))
+        {
+            var outcomes = await Task.WhenAll(batch.Select(ActOnOneAsync)).ConfigureAwait(false);
+            skipped.AddRange(outcomes.OfType<SkippedJobBody>());
+        }
+
+        return new Outcome(found.Items.Length - skipped.Count, skipped, found.NextCursor);
+
+        async Task<SkippedJobBody?> ActOnOneAsync(JobDescription job)
+        {
+            var skip = rules.Check(job.Error?.Code, isInDoubt: false, waitsAfterRefusal: false);
+            if (skip is not null) return new SkippedJobBody(job.Name, job.Id, Explain(skip.Value));
+            try
+            {
+                var listed = action with { IfVersion = job.Version };
+                await jobs.Get(job.Name, job.Id).Saga.ActAsync(listed, cancellationToken).ConfigureAwait(false);
+                return null;
+            }
+            catch (ActorsException refused) when (IsAboutOneJob(refused.Code))
+            {
+                return new SkippedJobBody(job.Name, job.Id, "It has changed since it was listed, or no silo has its class.");
+            }
+        }
+    }
+
+    private static bool IsAboutOneJob(ActorsErrorCode code)
+        => code is PreconditionFailed or SagaActionConflict or SagaNotCancellable or ActorsErrorCode.NotFound;
+
+    private static string Explain(BulkSkip skip) => skip == BulkSkip.Restored
+        ? "It may have run in the time that a restore has lost. Check that, and then retry it alone, or filter by the code 'restored'."
+        : "It may have run, and a repeat may no longer be recognized. Check that, and then act on this job.";
+
+    /// <summary>A cancellation of several jobs.</summary>
+    /// <param name="Reason">Why. Kept in the audit events.</param>
+    /// <param name="All">Allows the request with no other filter than the status.</param>
+    internal sealed record CancelJobsBody(string? Reason = null, bool? All = null);
+
+    /// <summary>The result of a cancellation of several jobs.</summary>
+    /// <param name="Cancelled">The number of jobs that have stored it. One that runs is asked to stop, and can still succeed.</param>
+    /// <param name="NotCancelled">The others that match.</param>
+    /// <param name="NextCursor">The cursor of the next page. Left out if there is none.</param>
+    internal sealed record CancelledJobsBody(int Cancelled, IReadOnlyList<SkippedJobBody> NotCancelled, string? NextCursor);
+
+    private sealed record Outcome(int Changed, List<SkippedJobBody> Skipped, string? NextCursor);
+}
