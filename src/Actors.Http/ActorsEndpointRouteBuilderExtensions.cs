@@ -107,6 +107,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         v1.MapFeed();
         v1.MapJobs();
         v1.MapJobPauses();
+        v1.MapJobKeys();
         essential.MapLeaders();
         essential.MapLocks();
         essential.MapOutboxes();

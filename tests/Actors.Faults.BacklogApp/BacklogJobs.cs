@@ -22,13 +22,19 @@ internal sealed record Probe;
 [Job("mail")]
 internal sealed record Mail;
 
+/// <summary>Is enqueued under a key, and notes its number.</summary>
+[Job("sync")]
+internal sealed record Sync(int Number);
+
 internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions options)
-    : IJob<Slots>, IJob<Rate>, IJob<Hold>, IJob<Probe>, IJob<Mail>
+    : IJob<Slots>, IJob<Rate>, IJob<Hold>, IJob<Probe>, IJob<Mail>, IJob<Sync>
 {
     private static readonly TimeSpan Duration = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Applies while the file <c>brake</c> exists, so that a small backlog lasts.</summary>
     private static readonly TimeSpan BrakedDuration = TimeSpan.FromSeconds(2);
+
+    private bool IsBraked => File.Exists(Path.Combine(options.Folder, "brake"));
 
     public Task RunAsync(Slots input, JobContext job, CancellationToken cancellationToken) => WorkAsync("slots", job, cancellationToken);
 
@@ -49,6 +55,19 @@ internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions o
         journal.End(attempt);
     }
 
+    public async Task RunAsync(Sync input, JobContext job, CancellationToken cancellationToken)
+    {
+        var attempt = journal.Begin("sync", job.Id, tenant: $"{input.Number}");
+        try
+        {
+            await Task.Delay(IsBraked ? BrakedDuration : Duration, cancellationToken);
+        }
+        finally
+        {
+            journal.End(attempt);
+        }
+    }
+
     private async Task WorkAsync(string name, JobContext job, CancellationToken cancellationToken)
     {
         var attempt = journal.Begin(name, job.Id, job.Context["tenant"]);
@@ -56,8 +75,7 @@ internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions o
         {
             // The write comes first, so that most attempts that a kill cuts off have written.
             await books.WriteOnceAsync(name, job, cancellationToken);
-            var isBraked = File.Exists(Path.Combine(options.Folder, "brake"));
-            await Task.Delay(isBraked ? BrakedDuration : Duration, cancellationToken);
+            await Task.Delay(IsBraked ? BrakedDuration : Duration, cancellationToken);
         }
         finally
         {

@@ -12,7 +12,8 @@ internal interface ILocalTargets
     /// <param name="name">The job's name.</param>
     /// <param name="id">The job's id.</param>
     /// <param name="input">The input as JSON text; null to check only the name.</param>
-    Refusal? CheckJob(string name, string id, string? input);
+    /// <param name="inputType">The name of the input's type, or null.</param>
+    Refusal? CheckJob(string name, string id, string? input, string? inputType);
 
     Refusal? CheckSignal(string definition, string name, string payload);
 

@@ -134,12 +134,12 @@ public sealed record HandlerResult<TReply> : HandlerResult
     /// <summary>Enqueues a job. That is stored with the change, and is retried until the job exists.</summary>
     /// <param name="input">The job's input.</param>
     /// <param name="options">
-    /// The job's id, time and at most 15 tags. If another job has the id, the send fails, even if the input is the same.
+    /// The job's id or key, its time and at most 15 tags. If another job has the id, the send fails, even if the input is the same.
     /// </param>
     public HandlerResult<TReply> Enqueue(object input, JobOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(input);
-        return With(new HandlerSend(input.GetType(), options?.Id ?? JobRequest.NewId(), input) { Job = options ?? new JobOptions() });
+        return With(new HandlerSend(input.GetType(), JobRequest.IdOf(options), input) { Job = options ?? new JobOptions() });
     }
 
     /// <summary>

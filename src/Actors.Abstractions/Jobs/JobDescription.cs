@@ -15,6 +15,14 @@ public sealed record JobDescription
     [Id(1)]
     public required string Id { get; init; }
 
+    /// <summary>The job's <see cref="JobOptions.Key"/>, which is also its id; null if it has none.</summary>
+    [Id(30)]
+    public string? Key { get; init; }
+
+    /// <summary>When one more run is due, because the key was enqueued after this run had begun; null if none follows.</summary>
+    [Id(31)]
+    public DateTimeOffset? NextRunAt { get; init; }
+
     /// <summary>The status.</summary>
     [Id(2)]
     public required JobStatus Status { get; init; }
@@ -90,12 +98,14 @@ public sealed record JobDescription
     {
         Name = saga.Definition,
         Id = saga.Id,
+        Key = saga.JobKey is null ? null : saga.Id,
+        NextRunAt = saga.JobKey?.NextRunAt,
         Status = status,
         Input = saga.Input,
         InputStart = saga.InputStart,
         Context = saga.Context ?? ActorsContext.Empty,
         Tags = saga.Tags,
-        EnqueuedAt = saga.StartedAt,
+        EnqueuedAt = saga.JobKey?.EnqueuedAt ?? saga.StartedAt,
         DueAt = saga.DueAt ?? saga.StartedAt,
         UpdatedAt = saga.UpdatedAt,
         Attempts = saga.Attempts,

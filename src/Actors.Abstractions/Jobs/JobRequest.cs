@@ -12,46 +12,56 @@ namespace Actors.Jobs;
 /// <param name="Tags">The tags.</param>
 internal sealed record JobRequest(string Name, string Id, string Input, DateTimeOffset? DueAt, ImmutableArray<string> Tags)
 {
-    /// <summary>A time that was computed just before the call, or by another clock, is still meant as "now".</summary>
+    /// <summary>A time that was computed just before the call, or by another clock, stays the job's due time.</summary>
     private static readonly TimeSpan PastMax = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan Year = TimeSpan.FromDays(366);
 
-    private static readonly ConcurrentDictionary<Type, string> NamesOfInputs = new();
+    private static readonly ConcurrentDictionary<Type, (string Job, string Type)> NamesOfInputs = new();
 
     /// <inheritdoc cref="StartSaga.IsTyped"/>
     internal bool IsTyped { get; init; }
+
+    /// <inheritdoc cref="StartSaga.InputType"/>
+    internal string? InputType { get; init; }
+
+    /// <summary>Whether <see cref="Id"/> is a key, and what happens to the run that waits under it.</summary>
+    internal KeyRule KeyRule { get; init; }
 
     /// <summary>Returns the request, and why it cannot be enqueued or null. The job has the name of the input's own type.</summary>
     internal static (JobRequest Request, Refusal? Refusal) Read(object input, JobOptions? options, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(input);
         var type = input.GetType();
-        if (!NamesOfInputs.TryGetValue(type, out var name))
+        if (!NamesOfInputs.TryGetValue(type, out var names))
         {
             if (ValidateInputType(type) is { } wrong) return (new JobRequest("", "", "", DueAt: null, []), wrong);
-            name = NamesOfInputs[type] = JobAttribute.NameOf(type);
+            names = NamesOfInputs[type] = (JobAttribute.NameOf(type), NameOfType(type));
         }
 
-        var (request, refusal) = Read(name, ActorsJson.WriteRequest(input), options, now);
-        return (request with { IsTyped = true }, refusal);
+        var (request, refusal) = Read(names.Job, ActorsJson.WriteRequest(input), options, now);
+        return (request with { IsTyped = true, InputType = names.Type }, refusal);
     }
 
     /// <summary>Returns the request, and why it cannot be enqueued or null.</summary>
     internal static (JobRequest Request, Refusal? Refusal) Read(string name, string input, JobOptions? options, DateTimeOffset now)
     {
         options ??= new JobOptions();
-        var request = new JobRequest(name, options.Id ?? NewId(), input, DueAt: null, [.. options.Tags ?? []]);
+        var request = new JobRequest(name, IdOf(options), input, DueAt: null, [.. options.Tags ?? []]) { KeyRule = RuleOf(options) };
         var refusal = Names.ValidateType("job name", name)
-            ?? Names.Validate("job id", request.Id)
+            ?? ValidateKey(options)
+            ?? Names.Validate(options.Key is null ? "job id" : "job key", request.Id)
             ?? SagaRules.ValidateTags(request.Tags)
             ?? ValidateSize(input)
             ?? ValidateTime(options, now);
-        return refusal is null ? (request with { DueAt = options.At ?? now + options.Delay }, null) : (request, refusal);
+        return refusal is null ? (request with { DueAt = DueAtOf(options, now) }, null) : (request, refusal);
     }
 
-    /// <summary>Returns the id of a job whose caller has named none.</summary>
-    internal static string NewId() => Guid.CreateVersion7().ToString("N");
+    /// <summary>Returns the key, the id, or a new id.</summary>
+    internal static string IdOf(JobOptions? options) => options?.Key ?? options?.Id ?? Guid.CreateVersion7().ToString("N");
+
+    /// <summary>Names a type so that another process can find it.</summary>
+    internal static string NameOfType(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
 
     /// <summary>Refuses a type that cannot be the input of a job, such as the job's own class.</summary>
     internal static Refusal? ValidateInputType(Type type)
@@ -68,7 +78,31 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
 
     /// <param name="nonce">Random bits that are the same in all attempts of one call.</param>
     internal StartSaga ToStart(long nonce)
-        => new() { Input = Input, Tags = Tags, DueAt = DueAt, IsJob = true, IsTyped = IsTyped, Nonce = nonce };
+        => new() { Input = Input, Tags = Tags, DueAt = DueAt, IsJob = true, IsTyped = IsTyped, InputType = InputType, Nonce = nonce };
+
+    /// <param name="nonce">Random bits that are the same in all attempts of one call.</param>
+    /// <param name="requestId">The same in all attempts of one call.</param>
+    /// <param name="retention">For how long the caller can repeat the call.</param>
+    internal EnqueueByKey ToKeyed(long nonce, string requestId, TimeSpan retention)
+        => new(ToStart(nonce), KeyRule == KeyRule.Replace, requestId, retention);
+
+    private static KeyRule RuleOf(JobOptions options) => options switch
+    {
+        { Key: null } => KeyRule.None,
+        { Replace: true } => KeyRule.Replace,
+        _ => KeyRule.Keep,
+    };
+
+    /// <summary>A time that is long past would put the job before all others in the queue.</summary>
+    private static DateTimeOffset? DueAtOf(JobOptions options, DateTimeOffset now)
+        => now - options.At > PastMax ? null : options.At ?? now + options.Delay;
+
+    private static Refusal? ValidateKey(JobOptions options) => options switch
+    {
+        { Key: not null, Id: not null } => Invalid("The job has both a key and an id. Set only one of them: the key is the job's id."),
+        { Key: null, Replace: true } => Invalid("Only a job with a key can replace another. Set Key instead of Id."),
+        _ => null,
+    };
 
     private static Refusal? ValidateSize(string input)
     {
@@ -84,13 +118,11 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
         if (options is { Delay: not null, At: not null }) return Invalid("The job has both a delay and a time. Set only one of them.");
         if (options.Delay < TimeSpan.Zero || options.Delay > SagaRules.WaitMax)
         {
-            return Invalid($"The job's delay is {options.Delay}. Use 0 s to 365 days.");
+            return Invalid($"The job's delay is {options.Delay}. Use 0 s to 365 days, or a time At, which may have passed.");
         }
 
-        if (options.At is not { } at) return null;
-        if (at - now > Year) return Invalid($"The job's time is {SagaTime.Format(at)}. Use a time at most a year ahead.");
-        if (now - at <= PastMax) return null;
-        return Invalid($"The job's time, {SagaTime.Format(at)}, has passed. Check its time zone, or leave it out to run the job now.");
+        if (options.At is not { } at || at - now <= Year) return null;
+        return Invalid($"The job's time is {SagaTime.Format(at)}. Use a time at most a year ahead.");
     }
 
     private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);

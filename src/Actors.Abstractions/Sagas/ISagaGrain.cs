@@ -87,6 +87,10 @@ public sealed record StartSaga
     [Id(6)]
     internal bool IsTyped { get; init; }
 
+    /// <summary>The name of that type, with its assembly; null if it is not known.</summary>
+    [Id(7)]
+    internal string? InputType { get; init; }
+
     [Obsolete("Use SagaRules.TagsMax."), EditorBrowsable(EditorBrowsableState.Never)]
     public const int TagsMax = SagaRules.TagsMax;
 

@@ -176,6 +176,10 @@ public sealed record SagaDescription
     [Id(90)]
     internal string? InputStart { get; init; }
 
+    /// <summary>The runs of a job with a key; null for all others.</summary>
+    [Id(90)]
+    internal KeyDescription? JobKey { get; init; }
+
     /// <summary>The locks that the saga holds or waits for.</summary>
     public ImmutableArray<SagaLock> Locks
     {

@@ -53,6 +53,17 @@ internal static class JobVerbs
             View = ShowBriefly,
         },
         new(
+            "enqueue-key",
+            "Enqueues a job with the id as its key: keeps the run that waits, or adds one after a run that has begun.",
+            "POST /jobs/{NAME}/{ID}/runs",
+            new(Flag, "replace", "Replaces the input, the time and the tags of the run that waits."),
+            new(Seconds, "delay", "How long from now it runs, such as 2h.", "delaySeconds"),
+            new(Text, "at", "When it runs, such as 2026-12-21T08:00:00Z."),
+            new(Words, "tags", "Its tags, separated by spaces."))
+        {
+            Json = "input",
+        },
+        new(
             "retry",
             "Runs a job that has failed, or waits for its time or next attempt, as soon as its limits allow.",
             "POST /jobs/{NAME}/{ID}/actions/retry",

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using Actors.Calls;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
@@ -7,6 +8,9 @@ namespace Actors.Jobs;
 /// <summary>Enqueues and finds jobs. Get it from <see cref="ActorsClient.Jobs"/>.</summary>
 public sealed class JobClient
 {
+    /// <summary>For how long a repeat of an enqueue under a key is recognized.</summary>
+    private static readonly TimeSpan RequestRetention = TimeSpan.FromDays(1);
+
     private readonly SagaClient _sagas;
     private readonly TimeProvider _time;
 
@@ -15,9 +19,10 @@ public sealed class JobClient
     internal JobPauseClient Pauses => field ??= new JobPauseClient(_sagas.Calls);
 
     /// <summary>Enqueues the job of an input. Returns when that is durable. To commit it with your rows, use <c>db.Enqueue</c>.</summary>
-    /// <remarks>A repeat throws if the first job was cancelled, or has another input, context or <c>At</c>.</remarks>
+    /// <remarks>A repeat of an id throws if the first job was cancelled, or has another input, context or <c>At</c>.</remarks>
+    /// <returns>The job. Its <see cref="JobHandle.IsCreated"/> tells whether this call has created it.</returns>
     /// <param name="input">The input. In a cluster, the job waits for a silo that has its class.</param>
-    /// <param name="options">The job's id, time and tags. With an id, a repeat of this call finds the first job.</param>
+    /// <param name="options">The job's id or key, its time and its tags. With an id, a repeat of this call finds the first job.</param>
     /// <param name="cancellationToken">Stops waiting. The job may still be enqueued.</param>
     /// <example>
     /// <code>
@@ -32,7 +37,10 @@ public sealed class JobClient
     {
         var (request, refusal) = JobRequest.Read(input, options, _time.GetUtcNow());
         if (refusal is not null) throw new ActorsException(refusal);
-        return (await EnqueueAsync(request, options?.At, cancellationToken).ConfigureAwait(false)).Handle;
+        var isCreated = request.KeyRule == KeyRule.None
+            ? (await EnqueueAsync(request, options?.At, cancellationToken).ConfigureAwait(false)).Created
+            : (await EnqueueByKeyAsync(request, RequestIds.New(), cancellationToken).ConfigureAwait(false)).IsCreated;
+        return new JobHandle(_sagas.Get(request.Name, request.Id)) { IsCreated = isCreated };
     }
 
     /// <summary>Returns a handle for a job. It does not call the service, and the job need not exist.</summary>
@@ -109,7 +117,7 @@ public sealed class JobClient
     internal async Task<(JobHandle Handle, JobDescription Job, bool Created)> EnqueueAsync(
         JobRequest request, DateTimeOffset? at, CancellationToken cancellationToken)
     {
-        var start = request.ToStart(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
+        var start = request.ToStart(NewNonce());
         var handle = Get(request.Name, request.Id);
         var done = await handle.Saga.SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken)
             .ConfigureAwait(false);
@@ -118,9 +126,14 @@ public sealed class JobClient
         // A silo of 0.6.0 does not compare the contexts.
         var hasOtherContext = done.HasOtherContext ?? !job.Context.Equals(ActorsContext.Current);
         if (done.Created || FindDifference(job, at, hasOtherContext) is not { } difference) return (handle, job, done.Created);
-        var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id.";
+        var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id, or a key.";
         throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
     }
+
+    internal Task<KeyedJobReply> EnqueueByKeyAsync(JobRequest request, string requestId, CancellationToken cancellationToken)
+        => _sagas.Get(request.Name, request.Id).EnqueueByKeyAsync(request.ToKeyed(NewNonce(), requestId, RequestRetention), cancellationToken);
+
+    private static long NewNonce() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 
     private static ListSagas Read(ListJobs request)
     {
@@ -137,6 +150,10 @@ public sealed class JobClient
     {
         if (first.Status == JobStatus.Cancelled) return "was cancelled";
         if (hasOtherContext) return "was enqueued in another context";
-        return at is null || at == first.DueAt ? null : $"is due at {SagaTime.Format(first.DueAt)}";
+        if (at is null || at == first.DueAt) return null;
+
+        // A time that had passed has meant the moment of the first call.
+        var wasDueAtOnce = at <= first.EnqueuedAt && first.DueAt <= first.EnqueuedAt;
+        return wasDueAtOnce ? null : $"is due at {SagaTime.Format(first.DueAt)}";
     }
 }

@@ -15,6 +15,12 @@ public sealed class JobHandle
     /// <summary>The job's id.</summary>
     public string Id => Saga.Id;
 
+    /// <summary>
+    /// Whether the <c>EnqueueAsync</c> that has returned this handle has created a job. False if it has found one with its id, or has kept
+    /// or replaced one with its key.
+    /// </summary>
+    public bool IsCreated { get; internal init; }
+
     internal SagaHandle Saga { get; }
 
     /// <summary>Returns the job.</summary>

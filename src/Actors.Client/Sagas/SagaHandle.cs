@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Actors.Calls;
 using Actors.Contracts;
+using Actors.Jobs;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -202,6 +203,21 @@ public sealed class SagaHandle
     internal Task<SagaReply.Done> SubmitAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)
         => _calls.Admission.RunAsync(new CallTarget(Definition, Id), () => InvokeAsync(call, cancellationToken), cancellationToken);
+
+    /// <summary>Enqueues under the key that is this handle's id. It is held back like any other new work.</summary>
+    internal async Task<KeyedJobReply> EnqueueByKeyAsync(EnqueueByKey request, CancellationToken cancellationToken)
+    {
+        var reply = await _calls.Admission.RunAsync(new CallTarget(Definition, Id), CallAsync, cancellationToken).ConfigureAwait(false);
+        return reply.Refusal is { } refusal ? throw new ActorsException(refusal) : reply;
+
+        async Task<KeyedJobReply> CallAsync()
+        {
+            HandlerName.EnterAsCaller();
+            var grain = _calls.Grain<IKeyedJobGrain>(SagaKeys.Kind(Definition), Id);
+            return await _calls.InvokeAsync(attempt => grain.EnqueueAsync(request, attempt), repeatable: true, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
 
     internal async Task<SagaReply.Done> InvokeAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)

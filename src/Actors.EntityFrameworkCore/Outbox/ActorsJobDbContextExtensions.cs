@@ -57,7 +57,7 @@ public static class ActorsJobDbContextExtensions
     public static void CancelJob<TInput>(this DbContext context, string id, string? reason = null)
     {
         Messages.Require(JobRequest.ValidateInputType(typeof(TInput)));
-        OutboxWriter.Of(context).CheckAndAdd(context, Messages.CancelJob(JobAttribute.NameOf(typeof(TInput)), id, reason));
+        OutboxWriter.Of(context).CheckAndAdd(context, Messages.CancelJob(typeof(TInput), id, reason));
     }
 
     /// <summary>

@@ -92,10 +92,16 @@ public class OutboxMessage
     /// <summary>The input of a job, while the sender holds the message. It is not stored.</summary>
     internal string? JobInput { get; set; }
 
+    /// <summary>The name of the type of a job's input, while the sender holds the message. It is not stored.</summary>
+    internal string? JobInputType { get; set; }
+
     /// <summary>Whether the sender has left the id of its job to us. It is not stored.</summary>
     internal bool HasGeneratedId { get; set; }
 
-    internal bool IsJob => Type is MessageType.Job or MessageType.DroppableJob;
+    internal bool IsJob => Type is MessageType.Job or MessageType.DroppableJob or MessageType.KeyedJob;
+
+    /// <summary>Whether its target merges it with equal messages. It never counts as a repeat, because each may need a run after it.</summary>
+    internal bool IsMerged => Type == MessageType.KeyedJob;
 
     internal bool IsStart => IsJob || Type is MessageType.Start or MessageType.DroppableStart;
 
@@ -178,4 +184,6 @@ internal enum MessageType
 
     /// <summary>The same for the start of a saga, which goes before the saga's other messages.</summary>
     EncryptedSagaStart = 12,
+
+    KeyedJob = 13,
 }

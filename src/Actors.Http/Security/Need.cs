@@ -125,6 +125,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
 
         // A job is a saga, and has no rights of its own.
         ["EnqueueJob"] = One(Sagas, Verb.Start, "name", "id"),
+        ["EnqueueJobByKey"] = One(Sagas, Verb.Start, "name", "id"),
         ["DescribeJob"] = One(Sagas, Verb.See, "name", "id"),
         ["ObserveJob"] = One(Sagas, Verb.See, "name", "id"),
         ["ListJobs"] = SomeSagas(Verb.See, "name"),

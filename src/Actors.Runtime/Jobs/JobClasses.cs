@@ -20,7 +20,7 @@ internal sealed record JobRegistration(Type Class, Type Input, Delegate? Configu
 }
 
 /// <summary>A job class of this build, for one input.</summary>
-internal sealed record JobClass(Type Class, SagaBlueprint Blueprint, JobLimits Limits)
+internal sealed record JobClass(Type Class, Type Input, SagaBlueprint Blueprint, JobLimits Limits)
 {
     internal string Name => Blueprint.Plan.Definition;
 }
@@ -68,7 +68,7 @@ internal sealed class JobClasses
     {
         var builder = new JobBuilder<TInput>();
         foreach (var configure in settings) ((Action<JobBuilder<TInput>>)configure)(builder);
-        return new JobClass(typeof(TJob), builder.ToBlueprint<TJob>(), builder.Limits);
+        return new JobClass(typeof(TJob), typeof(TInput), builder.ToBlueprint<TJob>(), builder.Limits);
     }
 
     private List<string> Add(Type type, Type input, IEnumerable<Delegate> settings, ImmutableArray<string> sagas, bool shortensOutages)

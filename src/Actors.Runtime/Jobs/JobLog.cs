@@ -24,6 +24,8 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
 
     internal void NotCancelled() => LogNotCancelled(job, id);
 
+    internal void Superseded(string code) => LogSuperseded(job, id, code);
+
     internal void Overruns() => LogOverruns(job, id);
 
     internal void CutOff() => LogCutOff(job, id);
@@ -33,6 +35,11 @@ internal sealed partial class JobLog(string job, string id, ILogger logger)
     internal void NotStored(Exception fault) => LogNotStored(job, id, fault.Message);
 
     internal void Suspected(int processes) => LogSuspected(job, id, processes);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' has not succeeded ({Code}), and is not tried again. The next run of its key takes its place.")]
+    private partial void LogSuperseded(string job, string jobId, string code);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

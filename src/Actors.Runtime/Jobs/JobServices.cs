@@ -1,5 +1,6 @@
 using Actors.Hosting;
 using Actors.Placement;
+using Actors.Sagas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -17,6 +18,8 @@ internal static class JobServices
         services.TryAddSingleton<JobStarter>();
         services.TryAddSingleton<JobPuller>();
         services.AddHostedService(provider => provider.GetRequiredService<JobPuller>());
+        services.TryAddSingleton<JobInputTypes>();
+        services.TryAddSingleton<StartServices>();
         services.TryAddSingleton<JobSilos>();
         services.TryAddSingleton<IPlacementNeeds>(provider => provider.GetRequiredService<JobSilos>());
         services.AddGrainService<JobInputService>();

@@ -14,6 +14,9 @@ internal sealed record JobState
     /// <summary>What the job has last reported, or null.</summary>
     public JobProgress? Progress { get; init; }
 
+    /// <summary>The runs of a job with a key; null for other jobs.</summary>
+    public KeyState? Key { get; init; }
+
     /// <summary>Where the job waits; null if it is not in the queue.</summary>
     public QueuePlace? Place { get; init; }
 
@@ -129,6 +132,6 @@ internal static class JobStates
         return SagaHolds.Live(job).Any(hold => hold.Token is null);
     }
 
-    private static (JobStatus, long, int, SagaError?, DateTimeOffset?, JobProgress?) Shown(SagaState job)
-        => (StatusOf(job), job.Version, job.Attempts, job.LastError, job.RetryAt, job.Job!.Progress);
+    private static (JobStatus, long, int, SagaError?, DateTimeOffset?, JobProgress?, DateTimeOffset?) Shown(SagaState job)
+        => (StatusOf(job), job.Version, job.Attempts, job.LastError, job.RetryAt, job.Job!.Progress, job.Job.Key?.Next?.DueAt);
 }

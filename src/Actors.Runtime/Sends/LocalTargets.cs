@@ -4,15 +4,17 @@ using Actors.Sagas.Definitions;
 
 namespace Actors.Sends;
 
-internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas, JobSilos jobSilos) : ILocalTargets
+internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas, JobSilos jobSilos, JobInputTypes inputTypes)
+    : ILocalTargets
 {
     public Refusal? CheckSaga(string definition) => sagas.Newest(definition) is null ? sagas.RefuseUnknown(definition) : null;
 
     public Refusal? CheckStart(string definition, string id, string input)
         => sagas.Newest(definition) is { } saga ? saga.ReadInput(id, input).Refusal : sagas.RefuseUnknown(definition);
 
-    public Refusal? CheckJob(string name, string id, string? input)
+    public Refusal? CheckJob(string name, string id, string? input, string? inputType)
     {
+        if (inputTypes.Check(name, inputType) is { } otherType) return otherType;
         if (sagas.Jobs.Find(name) is { } job) return input is null ? null : job.Blueprint.ReadInput(id, input).Refusal;
 
         // In a cluster, another silo can have the class, now or later.

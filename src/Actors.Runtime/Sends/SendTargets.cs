@@ -24,7 +24,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     {
         if (DefinitionOf(send) is { } definition)
         {
-            if (send.Job is { } job) return SendStarts.ValidateTags(job) ?? local.CheckJob(definition, send.Key, send.Body);
+            if (send.Job is { } job) return SendStarts.ValidateTags(job) ?? local.CheckJob(definition, send.Key, send.Body, job.InputType);
             return send.Signal is { } signal
                 ? CheckSignal(definition, signal, send.Body)
                 : local.CheckStart(definition, send.Key, send.Body);
@@ -42,6 +42,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     public TimeSpan MemoryOf(StoredSend send)
     {
         if (DefinitionOf(send) is not { } definition) return DurableCommand.SendRetention;
+        if (send.Job is { KeyRule: not KeyRule.None }) return DurableCommand.SendRetention;
         if (send.IsSignal && sagas.Newest(definition) is null) return SendSignals.RetentionMin;
 
         // Only a silo with the class knows how long its jobs are kept.
@@ -59,6 +60,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         var refused = await (send switch
         {
             { IsSignal: true } => SendSignals.SendAsync(SagaOf(send), by, send, cancellationToken),
+            { Job.KeyRule: not KeyRule.None } => EnqueueByKeyAsync(by, send, cancellationToken),
             _ when isToSaga => StartAsync(by, send, cancellationToken),
             _ => ExecuteAsync(by, send, cancellationToken),
         });
@@ -94,6 +96,14 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
 
         if (SendStarts.HasStarted(sender, send, ((SagaReply.Done)reply).Saga)) return null;
         return CommandOutcome.Of(SendStarts.RefuseTaken(send));
+    }
+
+    /// <summary>Returns null if a run of the key follows this send.</summary>
+    private async Task<CommandOutcome.Refused?> EnqueueByKeyAsync(string sender, StoredSend send, CancellationToken cancellationToken)
+    {
+        var job = grains.GetRecordGrain<IKeyedJobGrain>(send.Kind, send.Key);
+        var reply = await job.EnqueueAsync(SendStarts.KeyedOf(sender, send), cancellationToken);
+        return reply.Refusal is { } refusal ? CommandOutcome.Of(refusal) : null;
     }
 
     /// <summary>Returns null if the command was applied.</summary>

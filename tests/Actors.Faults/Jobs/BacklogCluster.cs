@@ -26,8 +26,8 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
 
     internal List<NodeProcess> Silos { get; } = [];
 
-    /// <summary>Starts three silos of this build, or of the one in that folder.</summary>
-    internal async Task StartOnPostgresAsync(string? otherBuild = null)
+    /// <summary>Starts silos of this build, or of the one in that folder.</summary>
+    internal async Task StartOnPostgresAsync(string? otherBuild = null, int silos = 3)
     {
         Assert.SkipWhen(ServerBinaries.FindRedis() is null, ServerBinaries.RedisMissing);
         Assert.SkipWhen(ServerBinaries.FindPostgres() is null, ServerBinaries.PostgresMissing);
@@ -47,7 +47,7 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
             // The server has 200 connections for all silos.
             ["Backlog:Postgres"] = $"{_postgresBooks};Maximum Pool Size=20;Timeout=120",
         };
-        for (var i = 0; i < 3; i++) AddSilo(settings).OtherBuild = otherBuild;
+        for (var i = 0; i < silos; i++) AddSilo(settings).OtherBuild = otherBuild;
         await StartAsync();
     }
 
@@ -77,7 +77,7 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
     }
 
     /// <summary>Sends an idempotent request to the silos in turn, until one of them serves it.</summary>
-    internal async Task<JsonElement> CallAsync(HttpMethod method, string path, object? body = null)
+    internal async Task<JsonElement> CallAsync(HttpMethod method, string path, object? body = null, params (string, string)[] headers)
     {
         var answer = await Eventually.ReadAsync(TrySendAsync, served => served is not null, $"a silo serves {method} {path}", Patience);
         return answer!.Value;
@@ -87,7 +87,7 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
             var silo = Silos[Interlocked.Increment(ref _turn) % Silos.Count];
             try
             {
-                var (status, json) = await silo.Http.SendAsync(method, path, body);
+                var (status, json) = await silo.Http.SendAsync(method, path, body, headers);
                 if ((int)status is 429 or 503 or 504) return null;
 
                 Assert.True((int)status is >= 200 and < 300, $"{method} {path} answered {(int)status}: {json}\n{TailOf(silo)}");

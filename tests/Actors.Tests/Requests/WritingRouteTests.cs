@@ -14,7 +14,7 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
     [
         "AcquireLock", "OpenSession", "PutDocument", "PatchDocument", "DeleteDocument", "ExecuteCommand", "ExecuteBatch", "ActOnTimer",
         "ActOnSaga", "ActOnSagas", "ActOnSchedule", "ActOnSubscription", "PurgeEntity", "PurgeSaga", "PurgeSagas", "PurgeTag",
-        "ActOnJob", "RetryJobs", "CancelJobs",
+        "EnqueueJobByKey", "ActOnJob", "RetryJobs", "CancelJobs",
     ];
 
     private static readonly string[] SafeToRepeat =

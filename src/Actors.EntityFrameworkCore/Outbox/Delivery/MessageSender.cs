@@ -39,6 +39,7 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
 
     private Task<Failure?> CallAsync(OutboxMessage message, CancellationToken cancellationToken) => message.Type switch
     {
+        MessageType.KeyedJob => _sagaMessages.EnqueueByKeyAsync(message, cancellationToken),
         _ when message.IsStart => _sagaMessages.StartAsync(message, cancellationToken),
         MessageType.Signal or MessageType.DroppableSignal => _sagaMessages.SignalAsync(message, cancellationToken),
         MessageType.Cancel or MessageType.DroppableCancel or MessageType.CancelJob => _sagaMessages.CancelAsync(message, cancellationToken),
@@ -65,7 +66,7 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
     private async Task<bool> MayBeForgottenAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         var age = time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(message.Since) + Margin;
-        if (message.Type == MessageType.Command) return age > DurableCommand.SendRetention;
+        if (message.Type is MessageType.Command or MessageType.KeyedJob) return age > DurableCommand.SendRetention;
         if (age <= SagaRetentionMin) return false;
 
         // A saga is its own receipt. Jobs are not among the definitions.

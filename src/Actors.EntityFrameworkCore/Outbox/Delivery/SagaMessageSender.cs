@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Actors.Commands;
 using Actors.Sagas;
 using Actors.Upgrades;
 
@@ -18,7 +19,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
 
     internal async Task<Failure?> StartAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
-        var nonce = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(message.Id.ToByteArray()));
+        var nonce = NonceOf(message);
         var start = message.IsJob
             ? Messages.ReadJob(message).ToStart(nonce)
             : new StartSaga { Input = message.Content.Body, Tags = Messages.ReadTags(message), Nonce = nonce };
@@ -38,6 +39,14 @@ internal sealed class SagaMessageSender(SagaClient sagas)
             // A retry would start a second saga once the first one has expired.
             return Failure.Final(refused.Refusal with { Detail = IdUsed(message.IsJob ? "job" : "saga") });
         }
+    }
+
+    /// <summary>No refusal is final. A job of another context, or a large one, is in the way only until it has run.</summary>
+    internal async Task<Failure?> EnqueueByKeyAsync(OutboxMessage message, CancellationToken cancellationToken)
+    {
+        var request = Messages.ReadJob(message).ToKeyed(NonceOf(message), RequestIdOf(message), DurableCommand.SendRetention);
+        await SagaOf(message).EnqueueByKeyAsync(request, cancellationToken).ConfigureAwait(false);
+        return null;
     }
 
     internal async Task<Failure?> SignalAsync(OutboxMessage message, CancellationToken cancellationToken)
@@ -76,6 +85,8 @@ internal sealed class SagaMessageSender(SagaClient sagas)
     private static string IdUsed(string noun)
         => $"A {noun} with this id has other input, or was purged, so this message has started nothing. "
             + $"Drop it, and give each {noun} its own id. If tenants share the ids, put the tenant into them.";
+
+    private static long NonceOf(OutboxMessage message) => BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(message.Id.ToByteArray()));
 
     private static string RequestIdOf(OutboxMessage message) => $"outbox/{message.Id:N}";
 

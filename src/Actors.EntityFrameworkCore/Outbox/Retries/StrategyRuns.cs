@@ -21,6 +21,7 @@ internal sealed class StrategyRuns
     internal static Admission Admit(OutboxMessage message, Predicate<OutboxMessage> isUnsaved)
     {
         var admission = Admission.New;
+        if (message.IsMerged) return admission;
         Use(runs => admission = runs.Decide(message, isUnsaved));
         return admission;
     }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Actors.Entities;
 using Actors.Jobs;
 using Actors.Sagas;
@@ -28,28 +29,36 @@ internal static class Messages
 
     internal static OutboxMessage Job(JobRequest job, bool hasGeneratedId, bool isDroppable) => new()
     {
-        Type = isDroppable ? MessageType.DroppableJob : MessageType.Job,
+        Type = TypeOf(job, isDroppable),
         Target = TargetOfSaga(job.Name, job.Id),
-        Body = JsonSerializer.Serialize(new JobBody(job.Input, job.DueAt), JsonSerializerOptions.Web),
+        Body = JsonSerializer.Serialize(JobBody.Of(job), JsonSerializerOptions.Web),
         Tags = job.Tags.IsEmpty ? null : JsonSerializer.Serialize(job.Tags),
         JobInput = job.Input,
-        HasGeneratedId = hasGeneratedId,
+        JobInputType = job.InputType,
+        HasGeneratedId = hasGeneratedId && job.KeyRule == KeyRule.None,
     };
 
     internal static JobRequest ReadJob(OutboxMessage message)
     {
         var body = JsonSerializer.Deserialize<JobBody>(message.Content.Body, JsonSerializerOptions.Web)!;
-        return new JobRequest(message.Definition, message.Key, body.Input, body.DueAt, ReadTags(message)) { IsTyped = true };
+        return new JobRequest(message.Definition, message.Key, body.Input, body.DueAt, ReadTags(message))
+        {
+            IsTyped = true,
+            InputType = body.InputType,
+            KeyRule = body.KeyRule,
+        };
     }
 
     internal static ImmutableArray<string> ReadTags(OutboxMessage message)
         => JsonSerializer.Deserialize<ImmutableArray<string>>(message.Tags ?? "[]");
 
-    internal static OutboxMessage CancelJob(string name, string id, string? reason)
+    internal static OutboxMessage CancelJob(Type input, string id, string? reason)
     {
+        var name = JobAttribute.NameOf(input);
         Require(Names.ValidateType("job name", name) ?? Names.Validate("job id", id));
         var message = Cancel(name, id, reason, isDroppable: true);
         message.Type = MessageType.CancelJob;
+        message.JobInputType = JobRequest.NameOfType(input);
         return message;
     }
 
@@ -96,6 +105,12 @@ internal static class Messages
         if (refusal is not null) throw new ActorsException(refusal);
     }
 
+    private static MessageType TypeOf(JobRequest job, bool isDroppable)
+    {
+        if (job.KeyRule != KeyRule.None) return MessageType.KeyedJob;
+        return isDroppable ? MessageType.DroppableJob : MessageType.Job;
+    }
+
     private static string TargetOfSaga(string definition, string id)
     {
         Require(Names.ValidateType("saga definition", definition));
@@ -126,4 +141,14 @@ internal static class Messages
 /// <summary>The body of a message that enqueues a job. It is stored.</summary>
 /// <param name="Input">The input as JSON text.</param>
 /// <param name="DueAt">When the job is due; null for at once.</param>
-internal sealed record JobBody(string Input, DateTimeOffset? DueAt);
+internal sealed record JobBody(string Input, DateTimeOffset? DueAt)
+{
+    /// <summary>The name of the input's type, or null.</summary>
+    public string? InputType { get; init; }
+
+    /// <inheritdoc cref="JobRequest.KeyRule"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public KeyRule KeyRule { get; init; }
+
+    internal static JobBody Of(JobRequest job) => new(job.Input, job.DueAt) { InputType = job.InputType, KeyRule = job.KeyRule };
+}

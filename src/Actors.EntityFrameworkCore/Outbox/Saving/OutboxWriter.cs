@@ -118,8 +118,8 @@ internal sealed partial class OutboxWriter(
         MessageType.Start or MessageType.DroppableStart => targets.CheckStart(message.Definition, message.Key, message.Body),
         MessageType.Signal or MessageType.DroppableSignal => targets.CheckSignal(message.Definition, message.Name, message.Body),
         MessageType.Cancel or MessageType.DroppableCancel => targets.CheckSaga(message.Definition),
-        MessageType.Job or MessageType.DroppableJob => targets.CheckJob(message.Definition, message.Key, message.JobInput),
-        MessageType.CancelJob => targets.CheckJob(message.Definition, message.Key, input: null),
+        MessageType.Job or MessageType.DroppableJob or MessageType.KeyedJob or MessageType.CancelJob
+            => targets.CheckJob(message.Definition, message.Key, message.JobInput, message.JobInputType),
         _ => targets.CheckCommand(message.Kind[EntityAttribute.KindPrefix.Length..], message.Name, message.Body),
     };
 

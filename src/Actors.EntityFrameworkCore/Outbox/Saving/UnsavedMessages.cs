@@ -27,8 +27,8 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
     internal bool Add(OutboxMessage message)
     {
         var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
-        if (IsLeftFromFailedWork(message, run)) return false;
-        if (message.IsJob) RequireNotCancelled(message);
+        if (!message.IsMerged && IsLeftFromFailedWork(message, run)) return false;
+        if (message is { IsJob: true, IsMerged: false }) RequireNotCancelled(message);
         if (message.Type == MessageType.CancelJob) RemoveJob(message.Target);
 
         _all.Add(message);
@@ -84,7 +84,7 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
         if (!_lastOfTargets.TryGetValue(job.Target, out var earlier) || !IsUnsaved(earlier)) return;
         if (earlier.Type != MessageType.CancelJob) return;
         throw new InvalidOperationException(
-            $"The context cancels the job '{job.Definition}/{job.Key}', so a new job with this id would never run. Give it another id.");
+            $"The context cancels the job '{job.Definition}/{job.Key}', so a new job with this id would never run. Give it another id, or a key.");
     }
 
     private void Order(OutboxMessage message)

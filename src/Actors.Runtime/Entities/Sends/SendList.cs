@@ -126,8 +126,10 @@ internal static class SendList
     /// <summary>Gives a send the input and the options of its job, with the checks of every other way to enqueue.</summary>
     private static (StoredSend Send, Refusal? Refusal) ReadJob(StoredSend stored, HandlerSend send, Moment now)
     {
-        var (job, refusal) = JobRequest.Read(send.Message, send.Job! with { Id = send.Id }, now.Latest);
-        return (stored with { Body = job.Input, Job = new SentJob(job.DueAt, job.Tags) }, refusal);
+        var options = send.Job!.Key is null ? send.Job with { Id = send.Id } : send.Job;
+        var (job, refusal) = JobRequest.Read(send.Message, options, now.Latest);
+        var sent = new SentJob(job.DueAt, job.Tags) { InputType = job.InputType, KeyRule = job.KeyRule };
+        return (stored with { Body = job.Input, Job = sent }, refusal);
     }
 
     private static string BodyOf(HandlerSend send)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Feed;
+using Actors.Jobs;
 
 namespace Actors.Entities;
 
@@ -49,4 +50,12 @@ internal sealed record StoredSend : StoredTimer
 /// <summary>The options of a job that a handler has enqueued.</summary>
 /// <param name="DueAt">When the job is due; null for at once. A delay counts from the handler's change, and not from the delivery.</param>
 /// <param name="Tags">The handler's tags for the job.</param>
-internal sealed record SentJob(DateTimeOffset? DueAt, ImmutableArray<string> Tags);
+internal sealed record SentJob(DateTimeOffset? DueAt, ImmutableArray<string> Tags)
+{
+    /// <summary>The name of the input's type, or null.</summary>
+    public string? InputType { get; init; }
+
+    /// <inheritdoc cref="JobRequest.KeyRule"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public KeyRule KeyRule { get; init; }
+}

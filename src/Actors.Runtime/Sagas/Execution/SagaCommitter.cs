@@ -54,6 +54,7 @@ internal sealed class SagaCommitter(
             log.AttemptFailed(plan, failed, reply.Image.State);
         }
 
+        if (reply.FormerRun is { } former) ReportNextRun(former);
         return reply;
 
         SagaDecision DecideOn(RecordImage<SagaState> image, Moment now)
@@ -92,9 +93,24 @@ internal sealed class SagaCommitter(
     private static SagaDecision WithContext(SagaDecision decision)
     {
         if (decision.Events.IsDefaultOrEmpty) return decision;
-        var context = decision.Next?.Metadata?.Context;
-        var events = decision.Events.Select(one => one with { Metadata = new Metadata(one.Metadata?.Trace, context) });
-        return decision with { Events = [.. events] };
+
+        // The events of two runs are in this write. Only the last one, the start, belongs to the new run.
+        var ofFormerRun = decision.Reply.FormerRun is null ? 0 : decision.Events.Length - 1;
+        return decision with { Events = [.. decision.Events.Select(WithContextOfRun)] };
+
+        RecordEvent WithContextOfRun(RecordEvent one, int index)
+        {
+            var run = index < ofFormerRun ? decision.Reply.FormerRun : decision.Next;
+            return one with { Metadata = new Metadata(one.Metadata?.Trace, run?.Metadata?.Context) };
+        }
+    }
+
+    /// <summary>Counts and logs the run of a key that another has followed. No driver sees how it has stopped.</summary>
+    private void ReportNextRun(SagaState former)
+    {
+        SagaInstruments.Started(former.Definition);
+        if (former.IsFinal()) SagaInstruments.Stopped(former.Definition, former.Status);
+        else log.Superseded(former);
     }
 
     /// <summary>Notices a restore, makes the decision, queues a job, runs the local steps that follow, and adds fingerprints.</summary>
@@ -109,7 +125,8 @@ internal sealed class SagaCommitter(
         if (!decision.Writes) return decision;
 
         decision = decision with { Reply = decision.Reply with { HasWritten = true } };
-        decision = Turn?.Complete(context, decision) ?? decision;
+        decision = KeyRuns.Advance(context, decision);
+        decision = KeyRuns.NoteBegin(Turn?.Complete(context, decision) ?? decision);
         if (decision.Next is not { } next || registry.BlueprintOf(next) is not { } blueprint) return WithContext(decision);
 
         decision = WithContext(LocalSteps.AddTo(key.Key, blueprint, context, decision));
@@ -117,6 +134,6 @@ internal sealed class SagaCommitter(
 
         // A write that tells this activation to send has put all that an earlier driver may have sent in doubt.
         if (decision.Reply.Action is SagaAction.Call && !next.HasLocalDriver) next = next with { HasLocalDriver = true };
-        return decision with { Next = next, Reply = decision.Reply with { Image = decision.Reply.Image with { State = next } } };
+        return decision.WithSaga(next);
     }
 }

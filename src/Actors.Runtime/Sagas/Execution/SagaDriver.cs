@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Actors.Erasure;
+using Actors.Jobs;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
@@ -29,8 +30,8 @@ internal sealed class SagaDriver(
     private readonly HandOvers _handOvers = new(committer, sender.Drain, log);
     private readonly SuspectTurn _suspect = new(committer, sender.Limits?.Suspects);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _run = Task.CompletedTask;
     private TaskCompletionSource? _budgeted;
     private CancellationTokenSource? _delay;
@@ -39,12 +40,17 @@ internal sealed class SagaDriver(
     private bool _isWaking;
     private bool _isBackground;
 
-    /// <summary>Completes when this activation sees that the saga has ended.</summary>
-    internal Task Ended => _ended.Task;
-
     internal Task Running => _run;
 
     private StepDrain? Drain => sender.Drain;
+
+    /// <summary>Completes when this activation sees that the saga has ended. A job with a key can end more than once.</summary>
+    internal Task NextEnd()
+    {
+        var hasNewRun = _ended.Task.IsCompleted && committer.Saga?.IsFinal() is false;
+        if (hasNewRun) _ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        return _ended.Task;
+    }
 
     /// <summary>Begins to execute the saga, or reacts to a change if it already does. Call it after the write of the change.</summary>
     /// <param name="isBackground">Whether a sweeper has woken the saga, and nothing else limits how many of them run.</param>
@@ -103,6 +109,7 @@ internal sealed class SagaDriver(
             var saga = committer.Saga;
             await (saga.Phase() switch
             {
+                SagaPhase.Stuck when saga!.Job?.Key?.Next is not null => committer.CommitAsync(KeyRuns.Wake),
                 SagaPhase.Absent or SagaPhase.Stuck => Task.CompletedTask,
                 SagaPhase.Ended => ExpireAsync(saga!),
                 _ when !_run.IsCompleted && !saga!.IsLate(committer.Now) => committer.CommitAsync(SagaMachine.Renew),
@@ -221,7 +228,6 @@ internal sealed class SagaDriver(
         // The saga's further steps are its own work, and not that of the caller who has started or retried it.
         default(CalledBy).Enter();
         SagaTrace.Leave();
-        committer.Saga?.Context.Enter();
         committer.Turn?.OnDriverStarted();
         try
         {
@@ -229,6 +235,7 @@ internal sealed class SagaDriver(
             {
                 _hasChanged = false;
                 var saga = committer.Saga!;
+                saga.Context.Enter();
                 if (registry.BlueprintOf(saga) is not { } blueprint)
                 {
                     await AwaitBuildAsync(saga);

@@ -28,14 +28,14 @@ internal sealed class SagaGrain(
     SagaTransport transport,
     MethodsInProgress inProgress,
     JobLimiters jobLimiters,
-    JobSilos jobSilos,
+    StartServices startServices,
     SiloDrain siloDrain,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     RecordType<SagaState> recordType,
     ILogger<SagaGrain> logger)
     : RecordGrain<SagaState>(recordType), ISagaGrain, IObservedSagaGrain, IRelatedSagaGrain, IClaimantGrain, IClearedGrain, ISagaHost,
-        IDisposable
+        IKeyedJobGrain, IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -47,6 +47,7 @@ internal sealed class SagaGrain(
     private SagaCommitter? _committer;
     private SagaDriver? _driver;
     private DutyRunner? _duties;
+    private SagaStarter? _starter;
     private StepDrain? _drain;
     private int _calls;
 
@@ -74,6 +75,10 @@ internal sealed class SagaGrain(
     private SagaDriver Driver => _driver ?? throw RecordFaults.NoMemory();
 
     private DutyRunner Duties => _duties ?? throw RecordFaults.NoMemory();
+
+    private SagaStarter Starter => _starter ?? throw RecordFaults.NoMemory();
+
+    private bool HasKey => Committer.Saga?.Job?.Key is not null;
 
     private SagaReplies Replies => field ??= new SagaReplies(Key, Committer, registry, catalog);
 
@@ -110,6 +115,7 @@ internal sealed class SagaGrain(
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
         _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);
+        _starter = new SagaStarter(Key, Committer, Driver, log, startServices, BecomeJob, MoveTo);
         RetireIfSpent();
         _ = RetireWhenEndedAsync();
     }
@@ -151,11 +157,21 @@ internal sealed class SagaGrain(
     }
 
     public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
-        => StartAsync(request, signal: null, child: null, cancellationToken);
+        => Starter.StartAsync(request, signal: null, child: null, cancellationToken);
+
+    public async Task<KeyedJobReply> EnqueueAsync(EnqueueByKey request, CancellationToken cancellationToken)
+    {
+        var reply = await Starter.EnqueueAsync(request, cancellationToken);
+
+        // A run that was replaced can have had a lock.
+        _ = Duties.RunAsync();
+        RetireIfSpent();
+        return reply;
+    }
 
     public async Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
     {
-        var started = await StartAsync(start, signal, child: null, cancellationToken);
+        var started = await Starter.StartAsync(start, signal, child: null, cancellationToken);
         return started switch
         {
             SagaReply.Done { Created: false } => await SignalAsync(signal, remark: null),
@@ -197,7 +213,8 @@ internal sealed class SagaGrain(
         using var waiter = WaitingGrain.Current is { } grain ? Deadlocks.BeginWait(grain) : null;
         if (!IsOver)
         {
-            var awaited = waiter is null ? Driver.Ended : Task.WhenAny(Driver.Ended, waiter.Released);
+            var ended = Driver.NextEnd();
+            var awaited = waiter is null ? ended : Task.WhenAny(ended, waiter.Released);
             using var caller = _drain!.AddWaiter();
             await Driver.WakeForCallerAsync();
             await WatchAsync(awaited, wait < WaitMax ? wait : WaitMax, cancellationToken);
@@ -236,7 +253,7 @@ internal sealed class SagaGrain(
             catalog,
             Driver,
             Duties,
-            child => StartAsync(child.Start!, signal: null, child, cancellationToken),
+            child => Starter.StartAsync(child.Start!, signal: null, child, cancellationToken),
             action => ActAsync(action, cancellationToken));
         var reply = await host.AskAsync(request, cancellationToken);
 
@@ -299,53 +316,15 @@ internal sealed class SagaGrain(
 
     public void Deactivate() => Leave();
 
-    private async Task<SagaReply> StartAsync(
-        StartSaga request, SignalSaga? signal, ChildRequest? child, CancellationToken cancellationToken)
-    {
-        var blueprint = await catalog.NewestAsync(Definition, cancellationToken) ?? await OwnBlueprintAsync();
-        if (request.IsJob && blueprint is null) blueprint = await FindStandInAsync(request, cancellationToken);
-        if (request.IsJob && blueprint?.Plan.Hash != JobPlan.Hash) return new SagaReply.Refused(registry.Jobs.RefuseUnknown(Definition));
-        if (blueprint is null) return new SagaReply.Refused(registry.RefuseUnknown(Definition));
-        if (child is null && SagaRules.ValidateTags(request.Tags) is { } wrongTags) return new SagaReply.Refused(wrongTags);
-
-        var start = new StartReader(Key.Key, blueprint, registry, _options)
-            .Read(request, signal, Committer.Saga, Committer.Now.Utc, child);
-        var reply = await Committer.CommitOrConfirmAsync(context => start.Decide(context, blueprint, registry));
-        if (reply.Created)
-        {
-            SagaInstruments.Started(Definition);
-            if (blueprint is MissingJobBlueprint) jobSilos.WarnOfMissingClass(Definition, Key.Key);
-            if (!JobStates.IsWaiting(reply.Image.State)) Driver.Drive();
-        }
-
-        // A signal reaches the saga even if its start is refused for other input.
-        var saga = reply.Image.State;
-        var isAccepted = reply.Refusal is null || signal is not null;
-        if (reply.HasOtherContext && isAccepted) new SagaLog(Key, logger).OtherContext(saga!, ActorsContext.Current);
-        if (reply.Refusal is { } refusal) return new SagaReply.Refused(refusal);
-
-        // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.
-        var isCreator = (saga!.CallerNonce ?? saga.Start) == start.Origin.Nonce;
-        return new SagaReply.Done(Replies.Describe(saga), isCreator) { HasOtherContext = reply.HasOtherContext };
-    }
-
-    /// <summary>Returns the blueprint for a job whose class no silo has; null if the job is to be refused.</summary>
-    /// <exception cref="RecordFaultException">Another silo has the class. The caller's next attempt finds the grain there.</exception>
-    private async Task<SagaBlueprint?> FindStandInAsync(StartSaga request, CancellationToken cancellationToken)
-    {
-        if (await jobSilos.FindOtherAsync(Definition, cancellationToken) is { } silo)
-        {
-            MoveTo(silo);
-            throw RecordFaults.Fenced(Key, "it moves to a silo that has the job's class");
-        }
-
-        if (!request.IsTyped || jobSilos.IsAlone || Committer.Saga is { Job: null }) return null;
-        BecomeJob();
-        return new MissingJobBlueprint(Definition);
-    }
-
     private void BecomeJob()
-        => Committer.Turn ??= new JobTurn(Key.Key, registry.Jobs.Find(Definition), jobLimiters, LeaveIfUnobserved, () => IsLeaving);
+        => Committer.Turn ??= new JobTurn(Key.Key, registry.Jobs.Find(Definition), jobLimiters, OnQueued, () => IsLeaving);
+
+    /// <summary>Enqueues under one key come in bursts, and Orleans rejects a call that has met two activations at their end.</summary>
+    private void OnQueued()
+    {
+        if (HasKey) RetireIfSpent();
+        else LeaveIfUnobserved();
+    }
 
     private async Task<SagaReply> SignalAsync(SignalSaga request, string? remark)
     {
@@ -368,22 +347,13 @@ internal sealed class SagaGrain(
         return Replies.Of(reply);
     }
 
-    /// <summary>
-    /// Returns the existing saga's definition, so that a repeated start finds the saga even after that definition was deleted.
-    /// </summary>
-    private async Task<SagaBlueprint?> OwnBlueprintAsync()
-    {
-        await Committer.ConfirmAsync();
-        return Blueprint;
-    }
-
     private async Task RetireWhenEndedAsync()
     {
-        await Driver.Ended;
+        await Driver.NextEnd();
 
         // A terminated saga can still have a call, whose end it logs. Duties that are cut off would wait for a sweeper.
         var isBusy = IsDriving || _calls > 0 || SagaDuties.Any(Committer.Saga);
-        if (isBusy) RetireIfSpent();
+        if (isBusy || HasKey) RetireIfSpent();
         else RetireNow();
     }
 }

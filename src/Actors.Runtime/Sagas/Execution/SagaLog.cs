@@ -76,6 +76,12 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         new JobLog(saga.Definition, key.Key, logger).NotCancelled();
     }
 
+    internal void Superseded(SagaState job)
+    {
+        using var scope = BeginScope(job, job.Step ?? "");
+        new JobLog(job.Definition, key.Key, logger).Superseded(job.LastError?.Code ?? "");
+    }
+
     internal void Overruns(SagaState job) => new JobLog(job.Definition, key.Key, logger).Overruns();
 
     internal void LostActivation(SagaState job) => new JobLog(job.Definition, key.Key, logger).LostActivation();

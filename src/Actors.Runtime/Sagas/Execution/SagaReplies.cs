@@ -9,9 +9,12 @@ namespace Actors.Sagas;
 /// <summary>Reads and describes a saga for the callers of its grain. It runs on the scheduler of that grain.</summary>
 internal sealed class SagaReplies(RecordKey key, SagaCommitter committer, SagaRegistry registry, SagaCatalog catalog)
 {
-    /// <summary>Reads the saga for a caller. One that has ended never changes, so the store need not confirm its state.</summary>
+    /// <summary>Reads the saga for a caller. The store need not confirm one that has ended, unless a key can give it another run.</summary>
     internal Task<RecordImage<SagaState>> ReadAsync()
-        => committer.Saga.Phase() == SagaPhase.Ended ? committer.ReadDurableAsync() : committer.ReadAsync();
+    {
+        var isSettled = committer.Saga.Phase() == SagaPhase.Ended && committer.Saga!.Job?.Key is null;
+        return isSettled ? committer.ReadDurableAsync() : committer.ReadAsync();
+    }
 
     internal async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)
     {

@@ -47,6 +47,7 @@ internal static class SagaDescriptions
         JobStatus = state.Job is null ? null : JobStates.StatusOf(state),
         Progress = state.Job?.Progress,
         JobRevision = state.Job?.Revision,
+        JobKey = state.Job?.Key is { } key ? new KeyDescription(key.EnqueuedAt, key.Next?.DueAt) : null,
         ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,
         Locks = [.. SagaHolds.Live(state).Select(hold => new SagaLock(hold.Step, hold.Claim.Lock, hold.Token))],
         TraceId = ActivityContext.TryParse(state.Trace, traceState: null, out var trace) ? trace.TraceId.ToHexString() : null,

@@ -53,6 +53,10 @@ internal static class SagaDecisions
         };
     }
 
+    /// <summary>Changes the saga that a decision writes.</summary>
+    public static SagaDecision WithSaga(this SagaDecision decision, SagaState saga)
+        => decision with { Next = saga, Reply = decision.Reply with { Image = decision.Reply.Image with { State = saga } } };
+
     public static RecordEvent EventOf(string type, SagaState saga)
         => new(type, new SagaChanged(WireNames.Of(saga.Status), saga.Step, saga.LastError ?? saga.Cause))
         {

@@ -11,7 +11,8 @@ internal static class SagaFacets
 
     public static Facets Of(SagaState saga)
     {
-        var tags = saga.Tags.Select(TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
+        var ofUser = saga.Job?.Key?.Next is { } next ? saga.Tags.Union(next.Tags) : saga.Tags;
+        var tags = ofUser.Select(TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
         if (saga is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
         return new Facets(WireNames.Of(saga.Status), [.. tags, .. JobStates.TagsOf(saga)]);
     }

@@ -16,6 +16,13 @@ internal static class SagaOperatorMachine
     /// <param name="by">The operator's name, or null.</param>
     public static SagaDecision Act(DecisionContext context, ActOnSaga request, string? by = null)
     {
+        var decision = Decide(context, request, by);
+        if (request.Verb is not (SagaVerb.Cancel or SagaVerb.Terminate or SagaVerb.Compensate)) return decision;
+        return context.Saga?.LastAction == request.RequestId ? decision : KeyMachine.CompleteCancellation(context, decision);
+    }
+
+    private static SagaDecision Decide(DecisionContext context, ActOnSaga request, string? by)
+    {
         var image = context.Image;
         if (image.State is not { } before) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
         if (before.LastAction == request.RequestId) return SagaDecisions.Keep(image);

@@ -194,6 +194,7 @@ internal sealed record SagaRow
     /// <summary>Returns the lowest format that keeps out the releases which would drop a member of this saga.</summary>
     private static int? FormatOf(SagaState saga) => saga switch
     {
+        { Job.Key: not null } when !saga.IsFinal() => 6,
         { NewKeys: not null } or { Job: not null } or { Metadata.Context: not null } when !saga.IsFinal() => 5,
         { Parent: not null } or { HasChildren: true } or { Holds: not null } => 4,
 

@@ -24,7 +24,7 @@ internal sealed record SagaState
         FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
         SortKey = saga => StoredStarts.Of(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
-        LatestFormat = 5,
+        LatestFormat = 6,
 
         // The envelope keeps 0.2.0 from dropping the loops. A terminated saga still needs them, because they tell which items were left
         // done.

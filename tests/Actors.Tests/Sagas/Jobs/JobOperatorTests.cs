@@ -92,7 +92,9 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
 
     [Theory]
     [InlineData("PUT jobs/errand/b-1", "{'input':{},'context':{'tenant':'other'}}", 400, "context")]
-    [InlineData("PUT jobs/errand/b-1", "{'input':{},'at':'2020-01-01T00:00:00Z'}", 400, "has passed")]
+    [InlineData("PUT jobs/errand/b-1", "{'input':{},'at':'2999-01-01T00:00:00Z'}", 400, "a year ahead")]
+    [InlineData("POST jobs/errand/b-1/runs", "{'input':{},'delaySeconds':-1}", 400, "365 days")]
+    [InlineData("POST jobs/rest/b-1/runs", "{'input':{}}", 404, "Unknown job 'rest'")]
     [InlineData("PUT jobs/errand/b-1", "{'input':{},'delaySeconds':1e300}", 400, "365 days")]
     [InlineData("PUT jobs/rest/b-1", "{'input':{}}", 404, "Unknown job 'rest'")]
     [InlineData("POST jobs/rest/p-0/actions/cancel", null, 404, "is a saga")]

@@ -1,0 +1,357 @@
+using Actors.Feed;
+using Actors.Jobs;
+using Actors.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using static Actors.Tests.Jobs.KeyHost;
+using static Actors.Tests.Sagas.JobHost;
+
+namespace Actors.Tests.Jobs;
+
+/// <summary>Jobs that are enqueued once while they wait.</summary>
+public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private readonly string _key = NewId();
+
+    private JobHandle Job => node.Jobs.Get<Sync>(_key);
+
+    private DateTimeOffset Now => node.Host.Services.GetRequiredService<TimeProvider>().GetUtcNow();
+
+    private List<string> Texts => node.Runs.TextsOf(_key);
+
+    [Fact]
+    public async Task A_job_that_waits_is_kept_with_its_input_and_its_time()
+    {
+        var first = await KeepAsync("first", Hour);
+        var second = await KeepAsync("second");
+        await node.Host.SettleAsync(cancellationToken: Cancel);
+        Assert.Empty(Texts);
+
+        await AdvanceAsync(Hour);
+
+        Assert.Equal((true, false), (first.IsCreated, second.IsCreated));
+        Assert.Equal(["first"], Texts);
+    }
+
+    [Fact]
+    public async Task A_replacement_moves_the_job_and_gives_it_its_input_and_tags()
+    {
+        await node.Jobs.EnqueueAsync(new Sync("first"), new() { Key = _key, Delay = Hour, Tags = [$"old-{_key}"] }, Cancel);
+        var options = new JobOptions { Key = _key, Replace = true, Delay = 3 * Hour, Tags = [$"new-{_key}"] };
+        Assert.False((await node.Jobs.EnqueueAsync(new Sync("second"), options, Cancel)).IsCreated);
+
+        await AdvanceAsync(2 * Hour);
+        Assert.Empty(Texts);
+        Assert.Equal((0, 1), (await CountAsync($"old-{_key}"), await CountAsync($"new-{_key}")));
+        await AdvanceAsync(Hour);
+        Assert.Equal(["second"], Texts);
+    }
+
+    [Fact]
+    public async Task A_replacement_without_a_time_runs_now()
+    {
+        await KeepAsync("later", Hour);
+
+        await StopAsync(await ReplaceAsync("now"));
+
+        Assert.Equal(["now"], Texts);
+    }
+
+    [Theory]
+    [InlineData(false, "second")]
+    [InlineData(true, "third")]
+    public async Task Enqueues_while_the_job_runs_give_one_more_run(bool replaces, string expected)
+    {
+        await KeepAsync("hang");
+        var running = await node.Runs.UntilAsync(_key, 1);
+
+        var second = await EnqueueAsync("second", replaces, delay: null);
+        var third = await EnqueueAsync("third", replaces, delay: null);
+        var waiting = StopAsync(third);
+        Assert.NotNull((await Job.DescribeAsync(Cancel)).NextRunAt);
+        Assert.Equal(["hang"], Texts);
+        running.Ended.SetResult();
+
+        var ended = await waiting;
+        Assert.Equal((JobStatus.Succeeded, _key, null), (ended.Status, ended.Key, ended.NextRunAt));
+        Assert.Equal((true, false), (second.IsCreated, third.IsCreated));
+        Assert.Equal(["hang", expected], Texts);
+    }
+
+    [Fact]
+    public async Task A_key_runs_again_after_its_end_with_another_idempotency_key()
+    {
+        for (var run = 0; run < 3; run++)
+        {
+            var job = await KeepAsync("same");
+            Assert.True(job.IsCreated);
+            Assert.True((await job.Saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).IsFinal);
+        }
+
+        Assert.Equal(3, node.Runs.Of(_key).DistinctBy(run => run.IdempotencyKey).Count());
+    }
+
+    [Theory]
+    [InlineData("throw", JobStatus.Retrying, "call-failed")]
+    [InlineData("fail", JobStatus.Failed, "job-failed")]
+    public async Task A_run_that_is_due_takes_the_place_of_one_that_has_failed(string text, JobStatus status, string code)
+    {
+        await UntilAsync(await KeepAsync(text), job => job.Status == status);
+
+        var mended = await KeepAsync("mended");
+
+        Assert.True(mended.IsCreated);
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(mended)).Status);
+        Assert.Equal([text, "mended"], Texts);
+        var warning = $"{_key}' has not succeeded ({code})";
+        Assert.Contains(node.Runs.Log.Entries, entry => entry.Text.Contains(warning, StringComparison.Ordinal));
+        Assert.Contains(code, (await mended.Saga.HistoryAsync(Cancel))[0].Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_job_keeps_its_retries_and_stays_failed_until_the_next_run_is_due()
+    {
+        await UntilAsync(await KeepAsync("throw"), job => job.Status == JobStatus.Retrying);
+        await ReplaceAsync("tomorrow", 24 * Hour);
+
+        for (var retry = 0; retry < 2; retry++) await AdvanceAsync(Hour);
+        Assert.Equal(JobStatus.Failed, (await Job.DescribeAsync(Cancel)).Status);
+        await AdvanceAsync(22 * Hour);
+
+        Assert.Equal(JobStatus.Succeeded, (await UntilAsync(Job, job => job.IsFinal)).Status);
+        Assert.Equal(["throw", "throw", "throw", "tomorrow"], Texts);
+    }
+
+    [Fact]
+    public async Task A_cancellation_drops_the_run_that_follows_but_not_a_later_one()
+    {
+        await KeepAsync("hang on");
+        var running = await node.Runs.UntilAsync(_key, 1);
+        await KeepAsync("dropped");
+        await Job.CancelAsync(cancellationToken: Cancel);
+        await KeepAsync("dropped too");
+        await Job.CancelAsync(cancellationToken: Cancel);
+
+        await KeepAsync("later");
+        running.Ended.SetCanceled(Cancel);
+
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(Job)).Status);
+        Assert.Equal(["hang on", "later"], Texts);
+    }
+
+    [Fact]
+    public async Task The_repeat_of_a_cancellation_that_came_too_late_spares_the_next_run()
+    {
+        await StopAsync(await KeepAsync("first"));
+        var cancel = new Actors.Sagas.ActOnSaga { Verb = Actors.Sagas.SagaVerb.Cancel, RequestId = "once" };
+        await Assert.ThrowsAsync<ActorsException>(() => Job.Saga.ActAsync(cancel, Cancel));
+        await KeepAsync("second", Hour);
+
+        await Job.Saga.ActAsync(cancel, Cancel);
+
+        Assert.Equal(JobStatus.Scheduled, (await Job.DescribeAsync(Cancel)).Status);
+    }
+
+    [Fact]
+    public async Task A_late_repeat_brings_back_no_input_and_adds_no_run()
+    {
+        var (request, _) = JobRequest.Read(new Sync("old"), new() { Key = _key, Replace = true, Delay = Hour }, Now);
+        await node.Jobs.EnqueueByKeyAsync(request, "once", Cancel);
+        await StopAsync(await ReplaceAsync("new"));
+
+        var repeat = await node.Jobs.EnqueueByKeyAsync(request, "once", Cancel);
+        await AdvanceAsync(Hour);
+
+        Assert.True(repeat.IsCreated);
+        Assert.Equal(["new"], Texts);
+    }
+
+    [Fact]
+    public async Task An_enqueue_whose_reply_is_lost_has_still_created_its_one_run()
+    {
+        await StopAsync(await KeepAsync("first"));
+        node.Host.LoseReply(_key);
+
+        var second = await KeepAsync("second");
+        await node.Host.SettleAsync(cancellationToken: Cancel);
+
+        Assert.True(second.IsCreated);
+        Assert.Equal(["first", "second"], Texts);
+    }
+
+    [Fact]
+    public async Task Another_context_is_refused_while_a_run_waits_and_has_its_own_run_otherwise()
+    {
+        using (ActorsContext.Set("tenant", "acme")) await KeepAsync("hang");
+        var running = await node.Runs.UntilAsync(_key, 1);
+        using (ActorsContext.Set("tenant", "bolt")) await KeepAsync("of bolt");
+
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => ReplaceAsync("of nobody"));
+        running.Ended.SetResult();
+        await StopAsync(Job);
+
+        Assert.Contains("put the tenant into it", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(["acme", "bolt"], node.Runs.Of(_key).Select(run => run.Tenant));
+        var events = await node.Host.Client.Events.ReadAsync(new ReadFeed { Kind = "saga/sync", Prefix = _key, After = "" }, Cancel);
+        Assert.Equal(
+            ["saga-started acme", "saga-completed acme", "saga-started bolt", "saga-completed bolt"],
+            events.Events.Select(one => $"{one.Type} {one.Context["tenant"]}"));
+    }
+
+    [Fact]
+    public async Task A_key_takes_over_an_id_only_after_its_job_has_ended()
+    {
+        var first = await node.Jobs.EnqueueAsync(new Sync("by id"), new() { Id = _key, Delay = Hour }, Cancel);
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => ReplaceAsync("too early"));
+        await AdvanceAsync(Hour);
+        var repeat = await node.Jobs.EnqueueAsync(new Sync("by id"), new() { Id = _key }, Cancel);
+
+        await StopAsync(await KeepAsync("by key"));
+
+        Assert.Equal((true, false, ActorsErrorCode.SagaInputDiffers), (first.IsCreated, repeat.IsCreated, refused.Code));
+        Assert.Equal(["by id", "by key"], Texts);
+    }
+
+    [Fact]
+    public async Task The_next_run_frees_the_lock_of_the_former_and_waits_for_its_own()
+    {
+        var (own, busy) = (NewId(), NewId());
+        var other = await node.Jobs.EnqueueAsync(new HeldSync("hang", busy), cancellationToken: Cancel);
+        var job = await node.Jobs.EnqueueAsync(new HeldSync("hang", own), new() { Key = _key }, Cancel);
+        var (blocking, running) = (await node.Runs.UntilAsync(other.Id, 1), await node.Runs.UntilAsync(_key, 1));
+        await node.Jobs.EnqueueAsync(new HeldSync("next", busy), new() { Key = _key }, Cancel);
+
+        running.Ended.SetResult();
+        await StopAsync(await node.Jobs.EnqueueAsync(new HeldSync("free", own), cancellationToken: Cancel));
+        Assert.Equal(["hang"], Texts);
+        blocking.Ended.SetResult();
+
+        await StopAsync(job);
+        Assert.Equal(["hang", "next"], Texts);
+    }
+
+    [Fact]
+    public async Task A_run_that_follows_survives_a_crash_behind_the_one_that_is_repeated()
+    {
+        await KeepAsync("hang");
+        await node.Runs.UntilAsync(_key, 1);
+        await KeepAsync("next");
+
+        await node.Host.RestartAsync(crash: true);
+        var advancing = node.Host.AdvanceAsync(TimeSpan.FromMinutes(1));
+        (await node.Runs.UntilAsync(_key, 2)).Ended.SetResult();
+        await advancing;
+
+        await StopAsync(Job);
+        Assert.Equal(["hang", "hang", "next"], Texts);
+    }
+
+    [Fact]
+    public async Task A_handler_enqueues_under_a_key()
+    {
+        var desk = node.Host.Client.Entities.Get<Desk>(_key);
+        await desk.ExecuteAsync(new AskForSync(_key, "first"), cancellationToken: Cancel);
+        await desk.ExecuteAsync(new AskForSync(_key, "second"), cancellationToken: Cancel);
+        await node.Host.SettleAsync(cancellationToken: Cancel);
+
+        await AdvanceAsync(Hour);
+
+        Assert.Equal(["second"], Texts);
+    }
+
+    [Fact]
+    public async Task A_purge_finds_the_run_that_follows_by_its_tag()
+    {
+        await KeepAsync("hang");
+        await node.Runs.UntilAsync(_key, 1);
+        await node.Jobs.EnqueueAsync(new Sync("next"), new() { Key = _key, Tags = [_key] }, Cancel);
+
+        Assert.Equal(1, await CountAsync(_key));
+        await Job.CancelAsync(cancellationToken: Cancel);
+        await StopAsync(Job);
+    }
+
+    [Theory]
+    [InlineData("both", "both a key and an id")]
+    [InlineData("no key", "Only a job with a key")]
+    [InlineData("long", "job key")]
+    [InlineData("empty", "job key")]
+    [InlineData("slash", "job key")]
+    [InlineData("negative", "Use 0 s to 365 days")]
+    public async Task Wrong_options_are_refused(string mistake, string expected)
+    {
+        var options = mistake switch
+        {
+            "both" => new JobOptions { Key = _key, Id = _key },
+            "no key" => new JobOptions { Id = _key, Replace = true },
+            "long" => new JobOptions { Key = new string('k', 513) },
+            "empty" => new JobOptions { Key = "" },
+            "slash" => new JobOptions { Key = "a/b" },
+            _ => new JobOptions { Key = _key, Delay = -Hour },
+        };
+
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => node.Jobs.EnqueueAsync(new Sync("never"), options, Cancel));
+
+        Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_input_of_another_type_with_the_same_name_runs_and_replaces_nothing()
+    {
+        await KeepAsync("own", Hour);
+        Func<Task>[] ways =
+        [
+            () => node.Jobs.EnqueueAsync(new OtherModule.Sync("other"), cancellationToken: Cancel),
+            () => node.Jobs.EnqueueAsync(new OtherModule.Sync("other"), new() { Key = _key, Replace = true }, Cancel),
+            () => node.Host.Client.Entities.Get<Desk>(_key).ExecuteAsync(new AskForOtherSync(), cancellationToken: Cancel),
+        ];
+
+        foreach (var way in ways)
+        {
+            var refused = await Assert.ThrowsAnyAsync<ActorsException>(way);
+            Assert.Matches(@"takes \S*KeyHost.Sync, and not \S*OtherModule.Sync", refused.Message);
+        }
+
+        await AdvanceAsync(Hour);
+        Assert.Equal(["own"], Texts);
+        Assert.DoesNotContain(node.Runs.All, run => run.Text == "other");
+    }
+
+    [Fact]
+    public async Task A_copy_of_the_input_in_another_program_runs_with_a_warning()
+    {
+        var (request, _) = JobRequest.Read(new Sync("copy"), new() { Id = _key }, Now);
+
+        await node.Jobs.EnqueueAsync(request with { InputType = "Web.Sync, Web" }, at: null, Cancel);
+
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(Job)).Status);
+        Assert.Contains(node.Runs.Log.Entries, entry => entry.Text.Contains("'Web.Sync, Web'", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_time_that_has_passed_means_now_also_in_a_repeat()
+    {
+        var options = new JobOptions { Id = _key, At = Now - 3 * Hour };
+
+        var job = await StopAsync(await node.Jobs.EnqueueAsync(new Sync("late"), options, Cancel));
+
+        Assert.Equal((JobStatus.Succeeded, job.EnqueuedAt), (job.Status, job.DueAt));
+        Assert.False((await node.Jobs.EnqueueAsync(new Sync("late"), options, Cancel)).IsCreated);
+    }
+
+    private async Task AdvanceAsync(TimeSpan time)
+    {
+        await node.Host.AdvanceAsync(time);
+        await node.Host.SettleAsync(cancellationToken: Cancel);
+    }
+
+    private Task<long> CountAsync(string tag) => node.Jobs.CountAsync(new ListJobs { Tag = tag }, Cancel);
+
+    private Task<JobHandle> KeepAsync(string text, TimeSpan? delay = null) => EnqueueAsync(text, replaces: false, delay);
+
+    private Task<JobHandle> ReplaceAsync(string text, TimeSpan? delay = null) => EnqueueAsync(text, replaces: true, delay);
+
+    private Task<JobHandle> EnqueueAsync(string text, bool replaces, TimeSpan? delay)
+        => node.Jobs.EnqueueAsync(new Sync(text), new() { Key = _key, Replace = replaces, Delay = delay }, Cancel);
+}
