@@ -13,7 +13,7 @@ public static class ActorsJobDbContextExtensions
     /// <summary>Enqueues a job when the context is saved. It runs in the <see cref="ActorsContext"/> of this call.</summary>
     /// <param name="context">The context.</param>
     /// <param name="input">The input. Its type selects the job's class.</param>
-    /// <param name="options">The id, the time and the tags. A delay counts from this call.</param>
+    /// <param name="options">The id or the key, the time and the tags. A delay counts from this call.</param>
     /// <param name="dropIfEnqueued">Whether the message is dropped if a job has this id and input. Otherwise it is shown as failed.</param>
     /// <returns>The job's id.</returns>
     /// <exception cref="ActorsException">The job is invalid or too large, or this process is a single node without its class.</exception>
@@ -41,11 +41,11 @@ public static class ActorsJobDbContextExtensions
     /// <summary>Cancels a job when the context is saved. If the job has ended by then, or does not exist, nothing happens.</summary>
     /// <remarks>
     /// A job that is not saved yet is removed from the context. Otherwise the cancellation arrives after its job, so a job without a delay
-    /// usually runs first. To replace a job, give the new one another id.
+    /// usually runs first. To replace a job, enqueue it with <see cref="JobOptions.Key"/> and <see cref="JobOptions.Replace"/>.
     /// </remarks>
     /// <typeparam name="TInput">The type of the job's input.</typeparam>
     /// <param name="context">The context.</param>
-    /// <param name="id">The job's id.</param>
+    /// <param name="id">The job's id or key.</param>
     /// <param name="reason">The reason, which is kept with the job. At most 500 characters.</param>
     /// <exception cref="ActorsException">The id or the reason is invalid, or this process is a single node without the class.</exception>
     /// <example>

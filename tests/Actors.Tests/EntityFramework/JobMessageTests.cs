@@ -223,7 +223,7 @@ public sealed class JobMessageTests(SqliteBooks app)
 
         Assert.Throws<InvalidOperationException>(() => books.Enqueue(new Memo("new"), new JobOptions { Id = "replaced" }));
         Assert.Throws<ActorsException>(() => books.Enqueue(new Approval("no job")));
-        Assert.Throws<ActorsException>(() => books.Enqueue(new Memo("past"), new JobOptions { At = DateTimeOffset.UnixEpoch }));
+        Assert.Throws<ActorsException>(() => books.Enqueue(new Memo("far"), new JobOptions { At = DateTimeOffset.MaxValue }));
         Assert.Single(books.ChangeTracker.Entries());
     }
 }

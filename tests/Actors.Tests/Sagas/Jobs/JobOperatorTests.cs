@@ -145,6 +145,35 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
     }
 
     [Fact]
+    public async Task A_key_is_kept_or_replaced_over_http()
+    {
+        const string Enqueue = "POST jobs/errand/k-1/runs";
+        var first = await Api.OkAsync(Enqueue, "{'input':{'plan':'first'},'delaySeconds':3600}");
+        var kept = await Api.OkAsync(Enqueue, "{'input':{'plan':'second'}}");
+        var replaced = await Api.OkAsync(Enqueue, "{'input':{'plan':'third'},'delaySeconds':3600,'replace':true}");
+
+        Assert.Equal(["true first", "false first", "false third"], new[] { first, kept, replaced }.Select(Summary));
+
+        static string Summary(JsonNode reply) => $"{reply["created"]} {reply["job"]!["input"]!["plan"]}";
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task The_command_enqueues_under_a_key()
+    {
+        using var script = new Script();
+
+        var output = await script.RunAsync(Api.Host.Http.BaseAddress!, $$"""
+            export ACTORS_TOKEN={{GuardedNode.Owner}}
+            actors job enqueue-key errand k-2 '{"plan":"first"}' --delay 2h
+            actors job enqueue-key errand k-2 '{"plan":"second"}' --delay 3h --replace
+            """);
+
+        TestContext.Current.TestOutputHelper!.WriteLine(output);
+        Assert.Matches("(?s)created +true.*first.*created +false.*second", output);
+    }
+
+    [Fact]
     [SecondTier]
     public async Task The_command_finds_and_repairs_failed_jobs()
     {

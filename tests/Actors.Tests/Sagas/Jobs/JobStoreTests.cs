@@ -5,6 +5,7 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Backups;
+using Actors.Tests.Jobs;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -90,6 +91,39 @@ public sealed class JobStoreTests(SharedPostgres postgres)
         Assert.Equal(jobs.Count, counts[JobStatus.Succeeded]);
         Assert.Empty(jobs.Select(job => (job.Name, job.Id)).Except(before.Ended).Except(after.Ended));
         Assert.Empty(before.Violations.Concat(after.Violations));
+    }
+
+    [Fact]
+    public async Task The_runs_of_a_key_survive_a_restore_and_a_later_enqueue_is_no_repeat()
+    {
+        using var source = await TestLocation.EmptyAsync(1, postgres);
+        using var target = await TestLocation.EmptyAsync(1, postgres);
+        var (lost, after) = (new KeyHost.Syncs(), new KeyHost.Syncs());
+        await using (var host = await StartAsync(lost.AddTo, [source.Databases[0].Postgres!]))
+        {
+            var jobs = host.Client.Jobs;
+            await jobs.EnqueueAsync(new KeyHost.Sync("hang"), new() { Key = "busy" }, Cancel);
+            var running = await lost.UntilAsync("busy", 1);
+            var busy = await jobs.EnqueueAsync(new KeyHost.Sync("next"), new() { Key = "busy" }, Cancel);
+            var later = await jobs.EnqueueAsync(new KeyHost.Sync("later"), new() { Key = "later", Delay = TimeSpan.FromDays(9) }, Cancel);
+            source.BackUp();
+            running.Ended.SetResult();
+            await later.RetryAsync(cancellationToken: Cancel);
+            await Task.WhenAll(StopAsync(busy), StopAsync(later));
+        }
+
+        await target.RestoreAsync(source.Folder);
+        await using var restored = await StartAsync(after.AddTo, [target.Databases[0].Postgres!]);
+        var kept = await restored.Client.Jobs.EnqueueAsync(new KeyHost.Sync("dropped"), new() { Key = "later" }, Cancel);
+        await kept.RetryAsync(cancellationToken: Cancel);
+        (await after.UntilAsync("busy", 1)).Ended.SetResult();
+        await Task.WhenAll(after.UntilAsync("busy", 2), StopAsync(kept));
+
+        Assert.Equal(lost.Of("busy").Select(Identify), after.Of("busy").Select(Identify));
+        Assert.Equal("later", Assert.Single(after.Of("later")).Text);
+        Assert.NotEqual(lost.Of("later")[0].IdempotencyKey, after.Of("later")[0].IdempotencyKey);
+
+        static (string, string) Identify(KeyHost.Run run) => (run.Text, run.IdempotencyKey);
     }
 
     private static Task<ActorsTestHost> StartAsync(Action<ActorsBuilder> addJobs, string[] databases) => ActorsTestHost.StartAsync(actors =>

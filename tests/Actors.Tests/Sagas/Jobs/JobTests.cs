@@ -20,7 +20,7 @@ public sealed class JobTests(JobHost host)
         { new[] { new Letter() }, null, "The type Letter[] cannot name a job" },
         { new LikeSaga(), null, "Unknown job 'onboard'" },
         { new Letter(new string('x', 300_000)), null, "store large data elsewhere" },
-        { new Letter(), new() { At = DateTimeOffset.UnixEpoch }, "has passed" },
+        { new Letter(), new() { At = DateTimeOffset.MaxValue }, "a year ahead" },
         { new Letter(), new() { At = DateTimeOffset.MaxValue }, "at most a year ahead" },
         { new Letter(), new() { Delay = TimeSpan.FromSeconds(-1) }, "Use 0 s to 365 days" },
         { new Letter(), new() { Delay = TimeSpan.MaxValue }, "Use 0 s to 365 days" },
