@@ -29,7 +29,9 @@ internal static class JobBodies
         mayRead && !job.Tags.IsDefaultOrEmpty ? job.Tags : null,
         job.IsPurged ? true : null,
         job.FailedAttempts.IsDefaultOrEmpty ? null : [.. job.FailedAttempts.Select(attempt => Of(attempt, mayRead))],
-        mayRead ? job.StackTrace : null);
+        mayRead ? job.StackTrace : null,
+        job.Key,
+        job.NextRunAt);
 
     private static JobAttemptBody Of(JobAttempt attempt, bool mayRead)
         => new(attempt.Number, attempt.At, attempt.Code, mayRead ? attempt.Detail : Hidden);
@@ -97,6 +99,8 @@ internal static class JobBodies
     /// <param name="Purged">True if its data was erased.</param>
     /// <param name="FailedAttempts">Its last five failed attempts, the oldest first. Left out in lists, and after its success.</param>
     /// <param name="StackTrace">The stack trace of the last of those. It needs the right to read the job.</param>
+    /// <param name="Key">Its key, which is also its id. Left out if it has none.</param>
+    /// <param name="NextRunAt">When one more run is due, because the key was enqueued after this run had begun.</param>
     internal sealed record JobBody(
         string Name,
         string Id,
@@ -115,7 +119,9 @@ internal static class JobBodies
         IReadOnlyList<string>? Tags,
         bool? Purged,
         IReadOnlyList<JobAttemptBody>? FailedAttempts,
-        string? StackTrace);
+        string? StackTrace,
+        string? Key,
+        DateTimeOffset? NextRunAt);
 
     /// <summary>An attempt that has failed.</summary>
     /// <param name="Number">1 for the first one since the job was enqueued or retried.</param>

@@ -95,9 +95,10 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     [Theory]
     [InlineData("throw", JobStatus.Retrying, "call-failed")]
     [InlineData("fail", JobStatus.Failed, "job-failed")]
-    public async Task A_run_that_is_due_takes_the_place_of_one_that_has_failed(string text, JobStatus status, string code)
+    [InlineData("postpone", JobStatus.Scheduled, JobPlan.PostponedCode)]
+    public async Task A_run_that_is_due_takes_the_place_of_one_that_has_not_succeeded(string text, JobStatus status, string code)
     {
-        await UntilAsync(await KeepAsync(text), job => job.Status == status);
+        await UntilAsync(await KeepAsync(text), job => job.Status == status && job.Error?.Code == code);
 
         var mended = await KeepAsync("mended");
 

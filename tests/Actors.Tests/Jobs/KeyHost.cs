@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Jobs;
 
-/// <summary>A node whose jobs do what their text says: "hang" until the test ends them, "throw", "fail", or else succeed.</summary>
+/// <summary>A node whose jobs do what their text says, such as "hang" until the test ends them. Other texts succeed.</summary>
 public sealed class KeyHost : SharedHost
 {
     internal Syncs Runs { get; } = new();
@@ -86,6 +86,7 @@ public sealed class KeyHost : SharedHost
                 "hang" => run.Ended.Task.WaitAsync(cancellationToken),
                 "hang on" => run.Ended.Task,
                 "throw" => throw new IOException("No answer."),
+                "postpone" => throw new JobPostponedException(TimeSpan.FromDays(1)),
                 "fail" => throw new JobFailedException("It bounced."),
                 _ => Task.CompletedTask,
             };

@@ -38,7 +38,7 @@ internal static class KeyRuns
     public static SagaDecision Begin(DecisionContext context, SagaState former, WaitingRun run)
     {
         var failure = former.IsFinal() ? null : former.LastError;
-        var remark = failure is null ? null : $"It takes the place of a run that has failed with '{failure.Code}'.";
+        var remark = failure is null ? null : $"It takes the place of a run that has not succeeded ({failure.Code}).";
         return Write(context, Make(context, former, run, remark), "saga-started");
     }
 
@@ -63,7 +63,10 @@ internal static class KeyRuns
 
     /// <summary>A job that is held back can be one whose method still runs on a silo that stops.</summary>
     private static bool WaitsForRetry(SagaState job)
-        => job.Attempts > 0 && job.LastError!.Code != SagaErrorCodes.HeldBack && !job.AwaitsNotice();
+    {
+        if (job.LastError!.Code == SagaErrorCodes.HeldBack || job.AwaitsNotice()) return false;
+        return job.Attempts > 0 || job.LastError.Code == JobPlan.PostponedCode;
+    }
 
     private static SagaDecision Write(DecisionContext context, SagaState job, string? eventType)
         => SagaDecisions.Write(context.Image, job, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero), eventType);
