@@ -177,7 +177,7 @@ public sealed record SagaDescription
     internal string? InputStart { get; init; }
 
     /// <summary>The runs of a job with a key; null for all others.</summary>
-    [Id(90)]
+    [Id(100)]
     internal KeyDescription? JobKey { get; init; }
 
     /// <summary>The locks that the saga holds or waits for.</summary>
