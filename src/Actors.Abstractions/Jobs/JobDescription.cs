@@ -16,11 +16,11 @@ public sealed record JobDescription
     public required string Id { get; init; }
 
     /// <summary>The job's <see cref="JobOptions.Key"/>, which is also its id; null if it has none.</summary>
-    [Id(30)]
+    [Id(40)]
     public string? Key { get; init; }
 
     /// <summary>When one more run is due, because the key was enqueued after this run had begun; null if none follows.</summary>
-    [Id(31)]
+    [Id(41)]
     public DateTimeOffset? NextRunAt { get; init; }
 
     /// <summary>The status.</summary>
