@@ -353,6 +353,13 @@ groups:
         annotations:
           summary: The last run of a schedule was not done.
           description: Run 'actors doctor', which names it. Fix the cause, then use 'actors schedule run'.
+      - alert: ActorsScheduleOrphaned
+        expr: max(actors_problems{problem="schedule-orphaned"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: No running silo registers a schedule that AddSchedule has stored.
+          description: Run 'actors doctor', which names it. Delete it with 'actors schedule delete', or start the silos that register it.
       - alert: ActorsScheduleTimesDoubtful
         expr: max(actors_problems{problem="schedule-times"}) > 0
         for: 5m

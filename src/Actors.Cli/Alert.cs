@@ -18,6 +18,7 @@ internal enum Alert
     SagasStranded,
     SagasStuck,
     ScheduleFailing,
+    ScheduleOrphaned,
     ScheduleTimesDoubtful,
     SiloNotActive,
     StateUnknown,

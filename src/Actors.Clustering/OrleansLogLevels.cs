@@ -23,6 +23,7 @@ internal static class OrleansLogLevels
         ("Actors.Jobs.JobInputService", LogLevel.Warning),
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
         ("Actors.Sagas.SagaBuildService", LogLevel.Warning),
+        ("Actors.Schedules.ScheduleBuildService", LogLevel.Warning),
         ("Actors.Erasure.RunningMethodService", LogLevel.Warning),
         ("Actors.Hosting.SiloDrainService", LogLevel.Warning),
 

@@ -84,6 +84,10 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     /// </remarks>
     [Id(9)]
     public bool CatchUp { get; init; }
+
+    /// <summary>Whether a silo puts it for <c>AddSchedule</c>. Only a request has this, and never a stored schedule.</summary>
+    [Id(10)]
+    internal bool IsRegistered { get; init; }
 }
 
 /// <summary>The tags of a schedule, compared by their values.</summary>

@@ -45,6 +45,13 @@ public sealed record ScheduleDescription
     /// <summary>The context that its runs get; null if it is empty.</summary>
     [Id(9)]
     public ActorsContext? Context { get; init; }
+
+    /// <summary>
+    /// Whether <c>AddSchedule</c> has stored it, and no running silo registers it any more. It still runs. Delete it, or put it to keep it.
+    /// </summary>
+    /// <remarks>In a cluster, this becomes true after 5 minutes without such a silo.</remarks>
+    [Id(10)]
+    public bool IsOrphaned { get; init; }
 }
 
 /// <summary>What became of an occurrence, or of a request to run now.</summary>

@@ -5,7 +5,7 @@ using static Actors.Cli.Store.StoreHealth;
 
 namespace Actors.Cli.Nouns;
 
-/// <summary>Finds the schedules that have a warning. No index has them, because an earlier release may have stored them.</summary>
+/// <summary>Finds the schedules that have a warning, or that no silo registers any more. No index has them.</summary>
 internal static class ScheduleHealth
 {
     private const int NamedMax = 100;
@@ -14,11 +14,10 @@ internal static class ScheduleHealth
     {
         try
         {
-            var warned = await FindWarnedAsync(api, cancellationToken).ConfigureAwait(false);
-            var findings = warned.Take(NamedMax).Select(Explain).ToList();
-            if (warned.Count <= NamedMax) return findings;
-            var more = $"More schedules with a warning: {warned.Count - NamedMax}.";
-            return [.. findings, new Finding(Alert.ScheduleTimesDoubtful, more, Advice: null)];
+            var all = await ExplainAllAsync(api, cancellationToken).ConfigureAwait(false);
+            if (all.Count <= NamedMax) return all;
+            var more = $"More problems of schedules: {all.Count - NamedMax}.";
+            return [.. all.Take(NamedMax), new Finding(all[NamedMax].Alert, more, Advice: null)];
         }
         catch (ApiException refusal) when (refusal.Code == "not-allowed")
         {
@@ -31,22 +30,29 @@ internal static class ScheduleHealth
         }
     }
 
-    private static async Task<List<JsonNode>> FindWarnedAsync(ApiClient api, CancellationToken cancellationToken)
+    private static async Task<List<Finding>> ExplainAllAsync(ApiClient api, CancellationToken cancellationToken)
     {
-        var warned = new List<JsonNode>();
+        var findings = new List<Finding>();
         string? cursor = null;
         do
         {
             var request = new ApiRequest(HttpMethod.Get, "/schedules").With("limit", "1000").With("cursor", cursor);
             var page = (await api.SendAsync(request, cancellationToken).ConfigureAwait(false)).With("items");
-            warned.AddRange(page["items"]!.AsArray().OfType<JsonNode>().Where(schedule => schedule["warning"] is not null));
+            var schedules = page["items"]!.AsArray().OfType<JsonNode>().ToList();
+            findings.AddRange(schedules.Where(schedule => $"{schedule["orphaned"]}" == "true").Select(ExplainOrphan));
+            findings.AddRange(schedules.Where(schedule => schedule["warning"] is not null).Select(ExplainTimes));
             cursor = page["nextCursor"]?.ToString();
         }
         while (cursor is not null);
-        return warned;
+        return findings;
     }
 
-    private static Finding Explain(JsonNode schedule) => new(
+    private static Finding ExplainOrphan(JsonNode schedule) => new(
+        Alert.ScheduleOrphaned,
+        $"No running silo registers the schedule '{schedule["name"]}' any more, but it still exists.",
+        $"If you have removed its AddSchedule, delete it: {Shell.Command("actors schedule delete", $"{schedule["name"]}")}");
+
+    private static Finding ExplainTimes(JsonNode schedule) => new(
         Alert.ScheduleTimesDoubtful,
         $"Check the times of the schedule '{schedule["name"]}'. {schedule["warning"]}",
         $"See it: {Shell.Command("actors schedule get", $"{schedule["name"]}")}");

@@ -11,12 +11,11 @@ public sealed class ScheduleClient
     internal ScheduleClient(GrainCalls calls) => _calls = calls;
 
     /// <summary>
-    /// Creates a schedule, or replaces it. A paused one stays paused. A repeat changes nothing. Its runs get the values of the current
-    /// <see cref="ActorsContext"/>, and keep those of earlier calls that this context lacks.
+    /// Creates a schedule, or replaces it. A paused one stays paused. A repeat changes nothing. Its runs get the current
+    /// <see cref="ActorsContext"/>, which replaces that of an earlier call.
     /// </summary>
     /// <remarks>
     /// If you replace a schedule, the latest occurrence that is already due still runs. If the target changes, a pending run is given up.
-    /// To remove a value of the context, delete the schedule and create it again.
     /// </remarks>
     /// <param name="name">The schedule's name: 1 to 90 characters of a-z, 0-9 and '-', beginning with a letter.</param>
     /// <param name="schedule">What runs, and when.</param>

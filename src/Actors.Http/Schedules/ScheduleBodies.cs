@@ -19,6 +19,7 @@ internal static class ScheduleBodies
             description.Reason,
             description.Meaning,
             description.Warning,
+            description.IsOrphaned ? true : null,
             schedule.Cron,
             schedule.Dialect,
             schedule.TimeZone,
@@ -150,6 +151,7 @@ internal static class ScheduleBodies
     /// <param name="Reason">Why it was paused.</param>
     /// <param name="Meaning">Its times in plain words.</param>
     /// <param name="Warning">Why it may not run when it was meant to, and what to do.</param>
+    /// <param name="Orphaned">Present if AddSchedule has stored it, and no running silo registers it any more. It still runs.</param>
     /// <param name="Cron">Its cron expression, in the spelling of Actors.</param>
     /// <param name="Dialect">The scheduler that 'cron' was written for, if that was named or recognized.</param>
     /// <param name="TimeZone">The time zone of 'cron'. Missing: UTC.</param>
@@ -170,6 +172,7 @@ internal static class ScheduleBodies
         string? Reason,
         string? Meaning,
         string? Warning,
+        bool? Orphaned,
         string? Cron,
         CronDialect? Dialect,
         string? TimeZone,

@@ -91,16 +91,18 @@ internal sealed class ProblemGauge(IGrainFactory grains, TimeProvider time, ILog
     {
         var index = grains.GetGrain<IScheduleIndexGrain>("0");
         var request = new ListSchedules { Limit = 1000 };
-        var warned = 0;
+        var (warned, orphaned) = (0, 0);
         do
         {
             var page = await index.ListAsync(request, stopping).ConfigureAwait(false);
             if (page.Refusal is { } refusal) throw new ActorsException(refusal);
             warned += page.Items.Count(schedule => schedule.Warning is not null);
+            orphaned += page.Items.Count(schedule => schedule.IsOrphaned);
             request = request with { Cursor = page.NextCursor };
         }
         while (request.Cursor is not null);
         _counts["schedule-times"] = warned;
+        _counts["schedule-orphaned"] = orphaned;
         _schedulesReadAt = Time.GetTimestamp();
     }
 }

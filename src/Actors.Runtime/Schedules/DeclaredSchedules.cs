@@ -45,7 +45,8 @@ internal sealed partial class DeclaredSchedules(
         ActorsContext.Empty.Enter();
         try
         {
-            var stored = await actors.Schedules.PutAsync(schedule.Name, schedule.Schedule, stopping).ConfigureAwait(false);
+            var registered = schedule.Schedule with { IsRegistered = true };
+            var stored = await actors.Schedules.PutAsync(schedule.Name, registered, stopping).ConfigureAwait(false);
             _unstored.Remove(schedule);
             if (stored.Warning is { } warning) LogWarning(Logger, schedule.Name, warning);
         }

@@ -6,7 +6,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Orleans.Hosting;
 
 /// <summary>Registers schedules. A silo validates them when it starts, and then creates or replaces them.</summary>
-/// <remarks>If two builds disagree about a schedule, the silo that started last wins. A paused schedule stays paused.</remarks>
+/// <remarks>
+/// If two builds disagree about a schedule, the silo that started last wins. A paused schedule stays paused. A schedule whose registration
+/// you remove keeps running, and is reported until you delete it.
+/// </remarks>
 public static class ScheduleActorsBuilderExtensions
 {
     /// <summary>

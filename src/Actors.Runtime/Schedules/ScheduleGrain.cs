@@ -8,7 +8,8 @@ namespace Actors.Schedules;
 
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
-internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLog zones, ILogger<ScheduleGrain> logger)
+internal sealed partial class ScheduleGrain(
+    ScheduleTargets targets, ScheduleOrphans orphans, ZoneRulesLog zones, ActorsClient actors, ILogger<ScheduleGrain> logger)
     : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain, IClearedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
@@ -21,6 +22,14 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
     protected override bool IsSpent => !Cell.Image.Exists;
 
     private string Name => Key.Key;
+
+    private SagaWatch Watch => field ??= new SagaWatch(actors, ContinueAsync, logger);
+
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        Watch.Follow(null);
+        return base.OnDeactivateAsync(reason, cancellationToken);
+    }
 
     public async Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
     {
@@ -35,8 +44,8 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
         var (caller, before) = (ActorsContext.Current, Cell.Image.State?.Context);
         var outcome = await Cell.ExecuteAsync(
             (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null, caller));
-        var isTakenOver = before?.Any(value => caller.GetValueOrDefault(value.Key, value.Value) != value.Value) is true;
-        if (isTakenOver && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
+        var losesValue = before?.Any(value => caller.GetValueOrDefault(value.Key) != value.Value) is true;
+        if (losesValue && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
         Report(outcome);
         return await ReplyAsync(outcome);
     }
@@ -52,7 +61,7 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
     public async Task<ScheduleReply> ActAsync(ActOnSchedule action, CancellationToken cancellationToken)
     {
         if (ScheduleRules.Validate(action) is { } wrong) return new ScheduleReply.Refused(wrong);
-        var ended = action.Verb == ScheduleVerb.Run ? await FindEndedAsync() : null;
+        var ended = action.Verb == ScheduleVerb.Run ? (await AskLastSagaAsync()).Ended : null;
         var identity = new RequestIdentity<ScheduleOutcome>(
             action.RequestId!, RequestIdentity.HashOf(WireNames.Of(action.Verb), body: null), ActionRetention, _ => "{}", _ => new());
         try
@@ -71,6 +80,7 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
     {
         var existed = await Cell.ExecuteAsync((image, _) => ScheduleMachine.Delete(image));
         if (!existed) await Cell.ConfirmAsync();
+        Watch.Follow(null);
         RetireIfSpent();
         return existed;
     }
@@ -81,6 +91,7 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
     public async Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
     {
         var clearing = await request.CommitAsync(Cell, (image, _) => ScheduleMachine.Clear(image));
+        Watch.Follow(null);
 
         // The purge looks for the saga of a run that is being sent.
         await _work.WaitAsync(cancellationToken);
@@ -100,30 +111,47 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
 
     private Task Work() => _work = _work.IsCompleted ? WorkAsync() : _work;
 
+    /// <summary>Work that is in progress may have asked the saga before its end.</summary>
+    private async Task ContinueAsync()
+    {
+        await _work;
+        if (!IsLeaving) await Work();
+    }
+
     private async Task WorkAsync()
     {
-        // A run that an operator has requested stays pending, and its row stays due.
-        if (Cell.Now.IsPaused) return;
-
-        // The events of a run are the schedule's own, also if an operator has asked for the run.
-        (Cell.Image.State?.Context ?? ActorsContext.Empty).Enter();
         try
         {
-            var ended = await FindEndedAsync();
-            var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Wake(image, Name, ended, now));
-            Report(outcome);
-
-            // The row is due, so if this activation knows of none, another one has created it.
-            if (!Cell.Image.Exists) await Cell.ConfirmAsync();
-            if (outcome.Sends is not { } send) return;
-
-            var result = await SendAsync(send);
-            Report(await Cell.ExecuteAsync((image, now) => ScheduleMachine.Record(image, send.Run.Id, result, now)));
+            // A run that an operator has requested stays pending during a pause of the store, and its row stays due.
+            var goesOn = true;
+            while (goesOn && !Cell.Now.IsPaused) goesOn = await TryRunAsync() && IsBehind();
         }
         catch (Exception exception)
         {
             LogInterrupted(exception, Name);
         }
+
+        bool IsBehind()
+            => !IsLeaving && Cell.Image.State is { Schedule.CatchUp: true, Pending: null } state && state.NextAt <= Cell.Now.Utc;
+    }
+
+    /// <summary>Returns whether a run was sent.</summary>
+    private async Task<bool> TryRunAsync()
+    {
+        // The events of a run are the schedule's own, also if an operator has asked for the run.
+        (Cell.Image.State?.Context ?? ActorsContext.Empty).Enter();
+        var last = await AskLastSagaAsync();
+        var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Wake(image, Name, last.Ended, now, last.Failing));
+        Report(outcome);
+        Watch.Follow(IsLeaving ? null : Cell.Image.State?.AwaitedSaga);
+
+        // The row is due, so if this activation knows of none, another one has created it.
+        if (!Cell.Image.Exists) await Cell.ConfirmAsync();
+        if (outcome.Sends is not { } send) return false;
+
+        var result = await SendAsync(send);
+        Report(await Cell.ExecuteAsync((image, now) => ScheduleMachine.Record(image, send.Run.Id, result, now)));
+        return true;
     }
 
     private async Task<AttemptResult> SendAsync(RunToSend send)
@@ -142,28 +170,33 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
         }
     }
 
-    /// <summary>Returns the last saga if it has ended. Only an operator's retry of a failed job makes that untrue again.</summary>
-    private async Task<ScheduledSaga?> FindEndedAsync()
+    /// <summary>Only an operator's retry of a failed job makes it untrue that a saga has ended.</summary>
+    private async Task<LastSagaAnswer> AskLastSagaAsync()
     {
-        if (Cell.Image.State is not { Pending: null, Schedule.AllowsOverlap: false, LastSaga: { } last }) return null;
-        return await targets.HasEndedAsync(last, SiloEnding) ? last : null;
+        if (Cell.Image.State is not { Pending: null, Schedule.AllowsOverlap: false, LastSaga: { } last }) return new LastSagaAnswer();
+        return await targets.FindUnfinishedAsync(last, SiloEnding) is { } unfinished
+            ? new LastSagaAnswer(Failing: ScheduleTargets.FindFailure(unfinished))
+            : new LastSagaAnswer(Ended: last);
     }
 
     private async Task<ScheduleReply> ReplyAsync(ScheduleOutcome outcome)
     {
         var state = await Cell.ReadAsync(static (image, _) => image.State);
+        if (Cell.Image.State?.AwaitedSaga is null) Watch.Follow(null);
         RetireIfSpent();
         if (outcome.Refusal is { } refusal) return new ScheduleReply.Refused(refusal);
         if (state is null) return new ScheduleReply.Refused(ScheduleMachine.NotFound(Name));
-        return new ScheduleReply.Done(state.Describe(Name), outcome.Created);
+        return new ScheduleReply.Done(await orphans.DescribeAsync(Name, state, SiloEnding), outcome.Created);
     }
 
     private void Report(ScheduleOutcome outcome)
     {
         zones.Report(Cell.Image.State?.Schedule);
+        if (outcome.Blocked is { } blocked) LogBlockedRun(blocked.Id, "waits", blocked.Detail);
         if (outcome.Ended is not { } run) return;
         ScheduleInstruments.Ended(run);
-        if (run.Code is { } code) LogNotDone(run.Id, WireNames.Of(run.Status), code);
+        if (run.Code == ScheduleMachine.EarlierRunFails) LogBlockedRun(run.Id, "was skipped", run.Detail);
+        else if (run.Code is { } code) LogNotDone(run.Id, WireNames.Of(run.Status), code);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The schedule '{Schedule}' was interrupted. The next sweep continues.")]
@@ -172,7 +205,7 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The schedule '{Schedule}' had the context {Before}, and was replaced in the context {After}. "
-            + "If two tenants use this name, the first has lost its schedule. Put the tenant into the name.")]
+            + "Its runs now have that context. If two tenants use this name, the first has lost its schedule, so put the tenant into it.")]
     private partial void LogOtherContext(string schedule, string before, string after);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "An attempt of the scheduled run '{Run}' has failed. Retrying.")]
@@ -180,4 +213,10 @@ internal sealed partial class ScheduleGrain(ScheduleTargets targets, ZoneRulesLo
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled run '{Run}' has ended as '{Status}', with the code '{Code}'.")]
     private partial void LogNotDone(string run, string status, string code);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The scheduled run '{Run}' {Outcome}. {Detail}")]
+    private partial void LogBlockedRun(string run, string outcome, string? detail);
+
+    /// <summary>What is known of the last saga. Both are null if it was not asked, or merely runs.</summary>
+    private sealed record LastSagaAnswer(ScheduledSaga? Ended = null, FailingSaga? Failing = null);
 }

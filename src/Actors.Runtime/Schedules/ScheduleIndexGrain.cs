@@ -8,18 +8,20 @@ namespace Actors.Schedules;
 
 /// <summary>Lists schedules from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.ScheduleIndex)]
-internal sealed class ScheduleIndexGrain(StoreListings store) : WorkerGrain, IScheduleIndexGrain
+internal sealed class ScheduleIndexGrain(StoreListings store, ScheduleOrphans orphans) : WorkerGrain, IScheduleIndexGrain
 {
-    public Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken)
+    public async Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken)
     {
-        if (request.Tag is { } tag && SagaRules.ValidateTags([tag]) is { } wrong)
-        {
-            return Task.FromResult(new Page<ScheduleDescription>([], Refusal: wrong));
-        }
+        if (request.Tag is { } tag && SagaRules.ValidateTags([tag]) is { } wrong) return new Page<ScheduleDescription>([], Refusal: wrong);
 
         var query = new RecordQuery { Kind = GrainTypes.Schedule, KeyPrefix = request.Prefix, Tag = request.Tag, Limit = request.Limit };
-        return RecordListing.PageAsync(store, query, request.Cursor, Describe, cancellationToken);
-    }
+        var page = await RecordListing.PageAsync(store, query, request.Cursor, record => record, cancellationToken);
+        List<ScheduleDescription> items = [];
+        foreach (var record in page.Items)
+        {
+            items.Add(await orphans.DescribeAsync(record.Key.Key, ScheduleState.Type.Read(record), cancellationToken));
+        }
 
-    private static ScheduleDescription Describe(StoredRecord record) => ScheduleState.Type.Read(record).Describe(record.Key.Key);
+        return new Page<ScheduleDescription>([.. items], page.NextCursor, page.Refusal);
+    }
 }

@@ -12,14 +12,14 @@ internal static class ScheduleMachine
     /// <summary>A run is not tried for longer, so that its saga or receipt still exists to recognize a repeat.</summary>
     internal static readonly TimeSpan RetryMax = TimeSpan.FromHours(23);
 
+    /// <summary>The code of a run that is skipped or waits, because the job or the saga of an earlier one keeps failing.</summary>
+    internal const string EarlierRunFails = "earlier-run-fails";
+
     private const int RunsMax = 20;
     private const int CatchUpMax = 100;
     private const int DetailLengthMax = 500;
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(3650);
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
-
-    private static readonly Refusal ContextTooLarge = ScheduleRules.Invalid(
-        "With the values of this call, the schedule's context would be too large. To remove values, delete the schedule and set it again.");
 
     /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
     /// <param name="image">The record.</param>
@@ -27,7 +27,7 @@ internal static class ScheduleMachine
     /// <param name="ifVersion">The version that it must have.</param>
     /// <param name="now">The current time.</param>
     /// <param name="sameTarget">A target that is known to be the new one in the form of another build.</param>
-    /// <param name="caller">The caller's context.</param>
+    /// <param name="caller">The caller's context, which replaces the stored one.</param>
     internal static Decision<ScheduleState, ScheduleOutcome> Put(
         RecordImage<ScheduleState> image,
         Schedule schedule,
@@ -37,15 +37,27 @@ internal static class ScheduleMachine
         ActorsContext? caller = null)
     {
         var stored = image.State;
-        if (Merge(stored?.Context, caller) is not { } context) return Refuse(ContextTooLarge);
-        if (stored?.Schedule == schedule && stored.Context.Equals(context)) return Keep();
+        var context = caller ?? ActorsContext.Empty;
+        DateTimeOffset? registeredAt = schedule.IsRegistered ? stored?.RegisteredAt ?? now.Utc : null;
+        schedule = schedule with { IsRegistered = false };
+        if (stored?.Schedule == schedule && stored.Context.Equals(context))
+        {
+            // Who has put it is no change of the schedule, so it gets no version and no event.
+            if (stored.RegisteredAt == registeredAt) return Keep();
+            return Decide.Write(stored with { RegisteredAt = registeredAt }, new ScheduleOutcome());
+        }
+
         if (ifVersion is { } expected && expected != (stored?.Revision ?? 0)) return RefuseVersion(stored?.Revision ?? 0, expected);
 
-        var metadata = Metadata.Of(trace: null, context);
-        var next = new ScheduleState { Schedule = schedule, Start = now.Utc, Revision = image.VersionAfter(), Metadata = metadata };
+        var next = (stored ?? new ScheduleState { Schedule = schedule, Start = now.Utc, Revision = 0 }) with
+        {
+            Schedule = schedule,
+            Revision = image.VersionAfter(),
+            Metadata = Metadata.Of(trace: null, context),
+            RegisteredAt = registeredAt,
+        };
         if (stored is null) return Write(Continue(next, now.Utc), now, [Audit("schedule-created")], new ScheduleOutcome { Created = true });
 
-        next = stored with { Schedule = schedule, Revision = next.Revision, Metadata = metadata };
         if (!HaveSameTimes(stored.Schedule, schedule)) next = ChangeTimes(next, CatchUp(stored, now.Utc), now.Utc);
         var keepsTarget = stored.Schedule.Target == schedule.Target || stored.Schedule.Target == sameTarget;
         if (next.Pending is null || keepsTarget) return Write(next, now, [Audit("schedule-changed")]);
@@ -96,8 +108,9 @@ internal static class ScheduleMachine
     /// <param name="name">The schedule's name.</param>
     /// <param name="ended">A saga that is known to have ended.</param>
     /// <param name="now">The current time.</param>
+    /// <param name="failing">A saga that has not ended because it fails.</param>
     internal static Decision<ScheduleState, ScheduleOutcome> Wake(
-        RecordImage<ScheduleState> image, string name, ScheduledSaga? ended, Moment now)
+        RecordImage<ScheduleState> image, string name, ScheduledSaga? ended, Moment now, FailingSaga? failing = null)
     {
         if (image.State is not { } state) return Keep();
         if (!(state.DueAt <= now.Utc)) return Write(state, now, []);
@@ -116,6 +129,7 @@ internal static class ScheduleMachine
         ImmutableArray<RecordEvent> events = missed > 0 ? [EventOf("schedule-runs-missed", run)] : [];
         var advanced = state.MoveTo(timetable.After(dueAt, due.NextLocal), timetable) with { Missed = 0 };
         if (FindOverlap(state, ended) is not { } busy) return Begin(advanced, run, now, events) with { Due = DueChange.Keep };
+        if (failing is not null && failing.Saga == state.LastSaga) busy = busy with { Reason = EarlierRunFails, Detail = failing.Detail };
         if (state.Schedule.CatchUp) return WaitForSaga(due, WithRefusal(run with { Status = ScheduleRunStatus.Waiting }, busy));
 
         var skipped = WithRefusal(run with { Status = ScheduleRunStatus.Skipped }, busy);
@@ -148,25 +162,15 @@ internal static class ScheduleMachine
     private static bool HaveSameTimes(Schedule one, Schedule other)
         => one == other with { Target = one.Target, AllowsOverlap = one.AllowsOverlap, Tags = one.Tags, CatchUp = one.CatchUp };
 
-    /// <summary>Keeps the values that the caller lacks, so that an operator's edit keeps the tenant. Null if that is too large.</summary>
-    private static ActorsContext? Merge(ActorsContext? stored, ActorsContext? caller)
-    {
-        try
-        {
-            var kept = stored ?? ActorsContext.Empty;
-            return (caller ?? ActorsContext.Empty).Aggregate(kept, (all, entry) => all.With(entry.Key, entry.Value));
-        }
-        catch (ArgumentException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>The occurrence stays due, and is shown as a run that waits until it can be decided.</summary>
     private static Decision<ScheduleState, ScheduleOutcome> WaitForSaga(ScheduleState state, ScheduleRun run)
     {
         var waits = (state.Waits ?? 0) + 1;
-        return Decide.Write(Add(state, run) with { Waits = waits }, new ScheduleOutcome(), due: DueChange.In(Retries.After(waits)));
+        var isReported = state.Runs is [{ Status: ScheduleRunStatus.Waiting, Code: EarlierRunFails }, ..];
+        var outcome = new ScheduleOutcome { Blocked = run.Code == EarlierRunFails && !isReported ? run : null };
+
+        // The grain watches the saga. This due time only replaces a watch that was lost.
+        return Decide.Write(Add(state, run) with { Waits = waits }, outcome, due: DueChange.In(Retries.After(waits)));
     }
 
     private static ScheduleState WithoutWaitingRun(ScheduleState state)
@@ -306,7 +310,15 @@ internal sealed record ScheduleOutcome
 
     /// <summary>The run that has ended with this decision.</summary>
     internal ScheduleRun? Ended { get; init; }
+
+    /// <summary>The run that has begun to wait for a failing one with this decision.</summary>
+    internal ScheduleRun? Blocked { get; init; }
 }
+
+/// <summary>A saga whose attempts fail, or that is stuck.</summary>
+/// <param name="Saga">The saga.</param>
+/// <param name="Detail">Says that, and what an operator can do.</param>
+internal sealed record FailingSaga(ScheduledSaga Saga, string Detail);
 
 /// <summary>A pending run, with the target that it was decided for.</summary>
 internal sealed record RunToSend(ScheduleRun Run, ScheduleTarget Target, ImmutableArray<string> Tags, ActorsContext Context);

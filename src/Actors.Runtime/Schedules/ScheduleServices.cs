@@ -14,6 +14,9 @@ internal static class ScheduleServices
         services.TryAddSingleton<ZoneRulesLog>();
         services.TryAddSingleton<DeclaredSchedules>();
         services.AddHostedService(provider => provider.GetRequiredService<DeclaredSchedules>());
+        services.TryAddSingleton<ScheduleOrphans>();
+        services.AddGrainService<ScheduleBuildService>();
+        services.AddHostedService<OrphanedScheduleMonitor>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, DeclaredScheduleValidator>());
     }
 }

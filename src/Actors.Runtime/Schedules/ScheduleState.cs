@@ -69,10 +69,16 @@ internal sealed record ScheduleState
     /// <summary>The context of its runs. It has no trace, because one trace would then grow for as long as the schedule exists.</summary>
     public Metadata? Metadata { get; init; }
 
+    /// <summary>When a registration first stored it; null if another caller has put it last.</summary>
+    public DateTimeOffset? RegisteredAt { get; init; }
+
     internal ActorsContext Context => Metadata?.Context ?? ActorsContext.Empty;
 
     /// <summary>When there is something to do. An occurrence waits for the pending run.</summary>
     internal DateTimeOffset? DueAt => Pending?.AttemptAt ?? NextAt;
+
+    /// <summary>The saga whose end lets the waiting run begin; null if no run waits.</summary>
+    internal ScheduledSaga? AwaitedSaga => Runs is [{ Status: ScheduleRunStatus.Waiting }, ..] ? LastSaga : null;
 
     private string Status => this switch
     {

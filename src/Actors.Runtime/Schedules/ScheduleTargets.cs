@@ -61,11 +61,27 @@ internal sealed class ScheduleTargets(
         };
     }
 
-    /// <summary>Whether a saga has ended, or does not exist. A job that has failed counts too, or it would stop all later runs.</summary>
-    internal async Task<bool> HasEndedAsync(ScheduledSaga saga, CancellationToken cancellationToken)
+    /// <summary>Whether a saga has ended. A job that has failed counts too, or it would stop all later runs.</summary>
+    internal static bool HasEnded(SagaDescription saga) => saga.IsFinal || saga.JobStatus == JobStatus.Failed;
+
+    /// <summary>Returns null unless a saga that has not ended fails. It quotes no error's message, which may have personal data.</summary>
+    internal static FailingSaga? FindFailure(SagaDescription saga)
+    {
+        var isStuck = saga.Status == SagaStatus.Stuck;
+        if (saga.Error is not { } error || (saga.Attempts == 0 && !isStuck)) return null;
+
+        var noun = saga.JobStatus is null ? "saga" : "job";
+        var trouble = isStuck ? "is stuck" : $"has failed in attempt {saga.Attempts}";
+        var detail = $"The {noun} '{saga.Definition}/{saga.Id}' of an earlier run {trouble} with '{error.Code}', and holds back all later "
+            + $"runs. Fix the cause, cancel that {noun}, or allow the schedule to overlap.";
+        return new FailingSaga(new ScheduledSaga(saga.Definition, saga.Id), detail);
+    }
+
+    /// <summary>Returns null if the saga has ended, or does not exist.</summary>
+    internal async Task<SagaDescription?> FindUnfinishedAsync(ScheduledSaga saga, CancellationToken cancellationToken)
     {
         var reply = await Saga(saga.Definition, saga.Id).DescribeAsync(cancellationToken);
-        return reply is not SagaReply.Done { Saga: { IsFinal: false, JobStatus: not JobStatus.Failed } };
+        return reply is SagaReply.Done done && !HasEnded(done.Saga) ? done.Saga : null;
     }
 
     /// <summary>Whether a stored target is a new one as another build has written it.</summary>

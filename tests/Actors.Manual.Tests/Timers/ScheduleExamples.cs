@@ -4,6 +4,7 @@ using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Testing;
+using Microsoft.AspNetCore.Builder;
 
 namespace Actors.Manual.Tests.Timers;
 
@@ -11,6 +12,21 @@ namespace Actors.Manual.Tests.Timers;
 [SecondTier]
 public sealed class ScheduleExamples
 {
+    [Fact]
+    public async Task A_registered_job_runs_each_night()
+    {
+        var builder = WebApplication.CreateBuilder();
+        var nightly = new Schedule(ScheduleTarget.Enqueue(new Digest("sales"))) { Cron = "0 2 * * *", TimeZone = "Europe/Berlin" };
+        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJob<SendDigest>().AddSchedule("digest", nightly));
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.UseDefaults("0.6").AddJob<SendDigest>().AddSchedule("digest", nightly));
+
+        await host.AdvanceAsync(TimeSpan.FromHours(25));
+        await host.SettleAsync();
+
+        Assert.Equal(1, await host.Client.Jobs.CountAsync(new ListJobs { Tag = "schedule:digest", Status = JobStatus.Succeeded }));
+    }
+
     [Fact]
     public async Task A_registered_saga_runs_each_night()
     {

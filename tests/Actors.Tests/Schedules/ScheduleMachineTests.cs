@@ -145,15 +145,42 @@ public sealed class ScheduleMachineTests
     }
 
     [Fact]
-    public void An_edit_replaces_only_the_values_that_its_context_has()
+    public void A_put_replaces_the_context()
     {
-        var tenant = ActorsContext.Empty.With("tenant", "acme");
-        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0), caller: tenant.With("user", "ada")));
-        Apply(ScheduleMachine.Put(_image, Hourly with { AllowsOverlap = true }, null, At(0)));
-        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0), caller: ActorsContext.Empty.With("user", "operator")));
+        var user = ActorsContext.Empty.With("user", "ada");
+        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0), caller: user.With("tenant", "acme")));
+        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0), caller: user));
+        Assert.Equal((user, 5), (State.Context, State.Format));
 
-        Assert.Equal(tenant.With("user", "operator"), Wake(1).Sends!.Context);
-        Assert.Equal(5, State.Format);
+        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0)));
+
+        Assert.Empty(ScheduleState.Facets(State).Tags);
+        Assert.Empty(Wake(1).Sends!.Context);
+    }
+
+    [Fact]
+    public void A_registration_is_remembered_without_a_new_version_until_another_caller_puts_the_schedule()
+    {
+        var (registered, before) = (Hourly with { IsRegistered = true }, State);
+        Apply(ScheduleMachine.Put(_image, registered, null, At(0.5)));
+        Assert.Equal((At(0.5).Utc, before.Revision, before.NextAt, null), (State.RegisteredAt, State.Revision, State.NextAt, State.Format));
+        Assert.False(ScheduleMachine.Put(_image, registered, null, At(0.6)).Writes);
+
+        Apply(ScheduleMachine.Put(_image, Hourly, null, At(0.7)));
+
+        Assert.Null(State.RegisteredAt);
+    }
+
+    [Fact]
+    public void A_run_that_waits_for_a_failing_one_is_reported_once()
+    {
+        BeginToWait();
+        var failing = new FailingSaga(State.LastSaga!, "It fails.");
+
+        var first = Apply(ScheduleMachine.Wake(_image, "s", ended: null, At(3.6), failing));
+        var second = Apply(ScheduleMachine.Wake(_image, "s", ended: null, At(3.7), failing));
+
+        Assert.Equal(("It fails.", null, "earlier-run-fails"), (first.Blocked?.Detail, second.Blocked, State.Runs[0].Code));
     }
 
     [Fact]

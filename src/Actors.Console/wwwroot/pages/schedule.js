@@ -26,6 +26,7 @@ import { html } from '../lib/ui.js';
  * @property {string} [reason]
  * @property {string} [meaning]
  * @property {string} [warning]
+ * @property {boolean} [orphaned]
  * @property {string} [startsAt]
  * @property {string} [endsAt]
  * @property {string} [cron]
@@ -45,8 +46,10 @@ const problems = { pending: 'retrying', done: 'active', skipped: 'last run skipp
  * Returns a schedule's icon and text.
  * @param {ScheduleBody} schedule
  */
-export function scheduleStatus({ status, warning, runs: [last] }) {
-  if (status === 'paused') return { status: 'stopped', text: 'paused' };
+export function scheduleStatus({ status, warning, orphaned, runs: [last] }) {
+  if (status === 'paused') return { status: orphaned ? 'attention' : 'stopped', text: orphaned ? 'paused, not registered' : 'paused' };
+  if (orphaned) return { status: 'attention', text: 'not registered' };
+  if (last?.code === 'earlier-run-fails') return { status: 'attention', text: 'blocked by a failing run' };
   if (last?.code) return { status: 'attention', text: problems[last.status] };
   if (warning) return { status: 'attention', text: 'check its times' };
   return status === 'ended' ? { status: 'done', text: 'ended' } : { status: 'active', text: 'active' };
@@ -81,6 +84,10 @@ export function Schedule({ name }) {
     ${` It ${targetOf(schedule)}, ${schedule.cron ? 'at ' : ''}${timesOf(schedule)}.`}`;
   return html`
     <${DetailsHeader} kind="Schedule" name=${name} status=${sentence}><${Actions} schedule=${schedule} path=${path} /><//>
+    ${schedule.orphaned && html`<p class="problem" role="alert">No running silo registers this schedule any more, but it still exists.
+      ${' If you have removed its AddSchedule, delete it: '}<code>actors schedule delete ${name}</code></p>`}
+    ${schedule.runs[0]?.code === 'earlier-run-fails' && html`<p class="problem" role="alert">${schedule.runs[0].detail
+      ?? 'An earlier run keeps failing, and holds back all later runs.'}</p>`}
     ${schedule.warning && html`<p class="problem" role="alert">${schedule.warning}</p>`}
     ${!!schedule.tags?.length && html`<p class="soft">Tags: ${schedule.tags.join(', ')}</p>`}
     ${schedule.meaning && html`<${When} schedule=${schedule} />`}
@@ -88,7 +95,7 @@ export function Schedule({ name }) {
       <ul class="recent">${schedule.next.map(at => html`<li key=${at}><${Time} at=${at} /></li>`)}</ul></section>`}
     ${schedule.runs.length > 0 && html`<section class="block"><h2>Last runs</h2><${DetailsTable} label="Last runs">
       <thead><tr><th>Due</th><th>Status</th><th>Details</th></tr></thead>
-      <tbody>${schedule.runs.map(run => html`<${RunRow} key=${run.id} run=${run} />`)}</tbody><//></section>`}
+      <tbody>${schedule.runs.map(run => html`<${RunRow} key=${run.id} run=${run} job=${schedule.to.job?.name} />`)}</tbody><//></section>`}
     <${RecentEvents} kind="schedule" name=${name} onlyByCallers=${true} />
     <${ApiCall} path=${path} />`;
 }
@@ -127,13 +134,14 @@ function Actions({ schedule: { name, status }, path }) {
       : action('pause', 'Pause', 'Occurrences during the pause are left out.', 'The schedule is paused.')}`;
 }
 
-/** @param {{ run: Run }} props */
-function RunRow({ run: { id, dueAt, status, saga, missed, code, detail } }) {
+/** @param {{ run: Run, job?: string }} props */
+function RunRow({ run: { id, dueAt, status, saga, missed, code, detail }, job }) {
+  const section = saga === job ? 'jobs' : 'sagas';
   const isStarted = saga && status === 'done';
   const notes = [detail ?? code, missed > 0 && `It stands for ${missed.toLocaleString('en')} missed before it.`].filter(Boolean).join(' ');
   return html`<tr>
     <td class="soft"><${Time} at=${dueAt} /></td>
     <td><${Status} status=${runIcons[status]}>${isStarted ? 'started' : status}<//></td>
-    <td class="cut rest" title=${notes}>${isStarted && html`<a href=${link('sagas', [saga, id])}>${id}</a> `}${notes}</td>
+    <td class="cut rest" title=${notes}>${isStarted && html`<a href=${link(section, [saga, id])}>${id}</a> `}${notes}</td>
   </tr>`;
 }

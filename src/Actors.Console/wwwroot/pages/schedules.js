@@ -26,7 +26,7 @@ function List({ prefix }) {
   const empty = prefix
     ? html`<${Empty} title="No match">No schedule has a name that begins with “${prefix}”.<//>`
     : html`<${Empty} title="No schedules" command=${curl('PUT', '/v1/schedules/count-nights', example)}>
-      A schedule starts a saga or sends a command at fixed times:<//>`;
+      A schedule enqueues a job, starts a saga or sends a command at fixed times:<//>`;
   const columns = html`<th>Schedule</th><th>Status</th><th class="w1">When</th><th class="number">Next run</th>`;
   return html`
     <${ListHeader} title="Schedules">

@@ -1,4 +1,6 @@
+using Actors.Entities.Counters;
 using Actors.Schedules;
+using Actors.Tests.Model.Builds;
 
 namespace Actors.Tests.Model.Features;
 
@@ -6,8 +8,17 @@ namespace Actors.Tests.Model.Features;
 internal sealed class Schedules : Feature
 {
     private const string Claim = "Each run of a schedule happens once";
+    private const string Registered = "of-first-build";
 
     private readonly List<Daily> _schedules = [];
+    private readonly Dictionary<string, string?> _editors = [];
+
+    internal override void AddTo(ActorsBuilder actors)
+    {
+        if (World.Build is not FirstBuild) return;
+        var count = ScheduleTarget.Send("decades", new Counter.Add(1));
+        actors.AddSchedule(Registered, new Schedule(count) { Interval = TimeSpan.FromDays(3650) });
+    }
 
     [Step(2)]
     internal async Task Create(ModelAccount account, int choice)
@@ -16,13 +27,13 @@ internal sealed class Schedules : Feature
         {
             EndsAt = choice % 3 == 0 ? World.Now.AddDays(2) : null,
         };
-        await PutAsync(daily);
+        await PutAsync(daily, choice);
         _schedules.Add(daily);
     }
 
     [Step]
     internal Task DeclareAgain(ModelAccount account, int choice)
-        => _schedules.Count == 0 ? Task.CompletedTask : PutAsync(_schedules[choice % _schedules.Count]);
+        => _schedules.Count == 0 ? Task.CompletedTask : PutAsync(_schedules[choice % _schedules.Count], choice);
 
     [Step(2)]
     internal async Task RunNow(ModelAccount account, int choice)
@@ -46,10 +57,20 @@ internal sealed class Schedules : Feature
 
     internal override async Task CheckAsync()
     {
+        if (await Client.Schedules.DescribeAsync(Registered) is { } registered)
+        {
+            var isReported = registered.IsOrphaned == World.Build is not FirstBuild;
+            World.Require(isReported, "A schedule is orphaned exactly if the build lacks it", $"{World.Build}: {registered.IsOrphaned}");
+        }
+
         foreach (var daily in _schedules)
         {
             var (name, account, _, purges, createdAt) = daily;
-            var runs = (await Client.Schedules.DescribeAsync(name))!.Runs;
+            var found = (await Client.Schedules.DescribeAsync(name))!;
+            var hasLastContext = found.Context?.GetValueOrDefault("editor") == _editors[name];
+            World.Require(hasLastContext && !found.IsOrphaned, "A schedule is as its last put has left it", $"{name}: {found.Context}");
+
+            var runs = found.Runs;
             var done = runs.Count(run => run.Status == ScheduleRunStatus.Done);
             var givenUp = runs.Count(run => run.Status == ScheduleRunStatus.Failed && run.Code == "outcome-unknown");
             var isDue = World.Now - createdAt > TimeSpan.FromHours(25);
@@ -67,13 +88,15 @@ internal sealed class Schedules : Feature
         }
     }
 
-    private Task<ScheduleDescription> PutAsync(Daily daily)
+    private async Task PutAsync(Daily daily, int choice)
     {
+        _editors[daily.Name] = choice % 5 < 2 ? $"editor-{choice % 5}" : null;
+        using var editor = ActorsContext.Set("editor", _editors[daily.Name]);
         var schedule = new Schedule(World.Build.TargetOf(daily.Account.Id, daily.Name, daily.Reminds));
         var timed = daily.EndsAt is null
             ? schedule with { Interval = TimeSpan.FromDays(1) }
             : schedule with { Cron = "cron(0 1 * * ? *)", TimeZone = "Europe/Dublin", EndsAt = daily.EndsAt };
-        return Client.Schedules.PutAsync(daily.Name, timed);
+        await Client.Schedules.PutAsync(daily.Name, timed);
     }
 
     private sealed record Daily(string Name, ModelAccount Account, bool Reminds, int Purges, DateTimeOffset CreatedAt)
