@@ -26,6 +26,24 @@ test('A schedule is run, paused and resumed, and a run that fails is on the over
   await sees(page, '.details h2', 'Next runs');
 });
 
+test('A schedule that no silo registers, and that a failing job holds back, says both and links to the job', async t => {
+  const dueAt = '2027-01-05T02:00:00Z';
+  const detail = "The job 'digest/<b>one' of an earlier run has failed in attempt 7 with 'call-failed', and holds back all later runs.";
+  const runs = [
+    { id: 'two', dueAt, status: 'skipped', saga: 'digest', missed: 0, code: 'earlier-run-fails', detail },
+    { id: 'one', dueAt, status: 'done', saga: 'digest', missed: 0 },
+  ];
+  const json = { name: 'digest', status: 'active', orphaned: true, cron: '0 2 * * *', to: { job: { name: 'digest' } }, next: [], runs };
+  const before = page => page.route('**/v1/schedules/digest', route => route.fulfill({ json }));
+  const page = await open(t, '/schedules/digest', { before });
+
+  await sees(page, '.details .sentence', 'not registered');
+  await sees(page, '.details [role=alert]', 'delete it: actors schedule delete digest');
+  await sees(page, '.details [role=alert]', detail);
+  assert.match(await page.locator('.details td a').getAttribute('href'), /jobs\/digest\/one/);
+  await page.screenshot({ path: `${output}/orphaned-schedule.png` });
+});
+
 test('The timers of an entity are shown, and one is cancelled', async t => {
   await call('POST', '/v1/entities/stock/quince/commands/restock', { quantity: 5 });
   await call('POST', '/v1/entities/stock/quince/commands/hold', { orderId: '<i>o #1?', quantity: 2 });
