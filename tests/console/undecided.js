@@ -46,6 +46,21 @@ test('A retry ends a doubt only if that is ticked, and marking names the step an
   assert.deepEqual(await act(page, 'Mark as done'), { reason: 'Checked.', step: 'charge', item: 2 });
 });
 
+test('The expired doubts of one step are confirmed together', async t => {
+  const before = async page => {
+    await respond(page, 'sagas/count*', 200, { count: 40, byStatus: { stuck: 40 } });
+    await respond(page, 'sagas/actions/retry*', 200, { changed: 40, notChanged: 0 });
+  };
+  const page = await open(t, '/sagas?status=stuck&definition=undecided&step=charge&code=doubt-expired', { before });
+  await page.getByRole('button', { name: 'Retry all 40…' }).click();
+  await page.getByLabel('None of these calls was executed').check();
+  const request = page.waitForRequest(/\/actions\//);
+
+  await page.getByRole('button', { name: 'Retry all', exact: true }).click();
+
+  assert.deepEqual((await request).postDataJSON(), { notExecuted: 'charge' });
+});
+
 test('A restored saga shows its trace and its grain, and can go on or compensate', async t => {
   const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
   const calls = [{ ...charge, kind: 'method', targetType: 'ICardGrain', grainKey: 'c-17', idempotencyKey: '5e1f' }];

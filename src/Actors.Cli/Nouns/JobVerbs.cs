@@ -38,7 +38,7 @@ internal static class JobVerbs
         new("classes", "Lists the classes of jobs, with their backlogs and the age of the oldest waiting job.", "GET /job-classes")
         {
             Items = "items",
-            Columns = "name waiting age=ageSeconds later running retrying failed paused=pause.since",
+            Columns = "name waiting ageSeconds later running retrying failed paused=pause.since",
         },
         new("get", "Shows a job with its input, context, progress, error and failed attempts.", "GET /jobs/{NAME}/{ID}") { View = Show },
         new(

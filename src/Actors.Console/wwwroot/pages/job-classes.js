@@ -95,7 +95,7 @@ function Row({ jobs, isAlone }) {
 }
 
 /**
- * A bar for each minute, with the failed jobs on top. The line below them is missing where no silo has counted.
+ * A bar for each minute, with the failed jobs on top. The line below them is dotted where no silo has counted.
  * @param {{ succeeded: number[], failed: number[] }} props
  */
 function Rate({ succeeded, failed }) {
@@ -107,6 +107,7 @@ function Rate({ succeeded, failed }) {
   const period = succeeded.length === 1 ? 'this minute' : `the last ${succeeded.length} minutes`;
   const label = `${format(sum(succeeded))} succeeded and ${format(sum(failed))} failed in ${period}, at most ${format(peak)} a minute`;
   return html`<svg class="rate" role="img" viewBox=${`0 0 ${minutes} ${chartHeight}`} preserveAspectRatio="none"><title>${label}</title>
+    <path class="uncounted" d=${`M0 ${chartHeight - 0.5}H${first}`} />
     <path class="counted" d=${`M${first} ${chartHeight - 0.5}H${minutes}`} />
     <path class="succeeded" d=${bars(succeeded, [])} /><path class="failed" d=${bars(failed, succeeded)} /></svg>`;
 }

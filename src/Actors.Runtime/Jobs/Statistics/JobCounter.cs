@@ -13,7 +13,6 @@ internal sealed class JobCounter(StoreListings store, SagaRegistry registry)
     internal async Task<List<JobStatistics>> CountAsync()
     {
         var names = await FindNamesAsync(await FindPausedAsync());
-        var fronts = await ReadFrontsAsync(names);
         List<JobStatistics> classes = [];
         foreach (var name in names)
         {
@@ -24,6 +23,9 @@ internal sealed class JobCounter(StoreListings store, SagaRegistry registry)
                 Retrying = await CountAsync(name, JobStatus.Retrying),
                 Failed = await CountAsync(name, JobStatus.Failed),
             };
+
+            // Jobs that are enqueued after this reading of the clock count as later. So those are counted right after it.
+            var fronts = await ReadFrontsAsync([name]);
             if (fronts is null) classes.Add(jobs with { Waiting = await CountAsync(name, JobStatus.Scheduled) });
             else classes.Add(await AddQueueAsync(jobs, fronts[name]));
         }
@@ -84,8 +86,8 @@ internal sealed class JobCounter(StoreListings store, SagaRegistry registry)
         foreach (var front in fronts)
         {
             var (due, notDue) = QueueEntries.SplitAt(jobs.Name, front.Now);
-            waiting += await AskAsync(front.Database, (scanner, share) => scanner.CountAsync(due, share, CancellationToken.None));
             later += await AskAsync(front.Database, (scanner, share) => scanner.CountAsync(notDue, share, CancellationToken.None));
+            waiting += await AskAsync(front.Database, (scanner, share) => scanner.CountAsync(due, share, CancellationToken.None));
         }
 
         return jobs with { Waiting = waiting, Later = later, Age = AgeOf(fronts) };
