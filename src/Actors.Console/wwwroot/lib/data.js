@@ -13,6 +13,9 @@ const refusedAfter = 10_000;
 /** How long after an event a response is at least awaited before the next request, so that many events cause few requests. */
 const refreshInterval = 300;
 
+/** A count by a tag or a code reads each match. So a count rests ten times as long as it took, whatever asks for it sooner. */
+const countRest = { factor: 10, max: 60_000 };
+
 /** @typedef {{ data?: any, problem?: any, isLoading: boolean }} View */
 
 /** @type {Map<string, Resource>} */
@@ -26,6 +29,7 @@ class Resource {
   users = new Map();
   loadedAt = 0;
   due = 0;
+  restsUntil = 0;
   unusedSince = Date.now();
   isBusy = false;
   text = '';
@@ -37,17 +41,20 @@ class Resource {
 
   /** Reads the data again if it is used and old enough. */
   update() {
-    if (this.users.size > 0 && !this.isBusy && Date.now() >= this.due) this.load();
+    if (this.users.size > 0 && !this.isBusy && Date.now() >= Math.max(this.due, this.restsUntil)) this.load();
   }
 
   async load() {
     this.isBusy = true;
     this.due = Infinity;
+    const startedAt = Date.now();
     const headers = this.etag ? { 'If-None-Match': this.etag } : {};
     // Longer than the server's call timeout, so that its own error tells what is wrong.
     const { status, data, text, etag, problem } = await request('GET', this.path, { headers, seconds: 30 });
     this.isBusy = false;
     this.loadedAt = Date.now();
+    const isCount = !problem && this.path.includes('/count?');
+    if (isCount) this.restsUntil = this.loadedAt + Math.min((this.loadedAt - startedAt) * countRest.factor, countRest.max);
     const interval = status === 0 ? retryAfter : status === 403 ? refusedAfter : Math.min(...this.users.values(), 60) * 1000;
     this.due = Math.min(this.due, this.loadedAt + interval);
     if (status === 304 || (!problem && text === this.text && !this.view.problem)) return;

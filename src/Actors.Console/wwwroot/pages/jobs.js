@@ -7,7 +7,7 @@ import { useData } from '../lib/data.js';
 import { useObservable } from '../lib/observable.js';
 import { link, query, route, setFilter } from '../lib/route.js';
 import { Since } from '../lib/time.js';
-import { html, useRef } from '../lib/ui.js';
+import { html } from '../lib/ui.js';
 import { BulkActions } from './job-actions.js';
 import { JobClasses } from './job-classes.js';
 import { Job } from './job.js';
@@ -15,7 +15,6 @@ import { Job } from './job.js';
 /** @typedef {Record<string, string | undefined>} Filter */
 
 const tagsMax = 2;
-const largeCount = 10_000;
 
 const filterBy = (/** @type {string} */ key) => (/** @type {string} */ value) => setFilter({ [key]: value });
 const chooseName = (/** @type {{ target: HTMLSelectElement }} */ event) => setFilter({ name: event.target.value });
@@ -32,7 +31,7 @@ function List({ filter, hasDetails }) {
   const others = { name, code, tag, prefix };
   const isFiltered = Object.values(others).some(Boolean);
   const overview = useData('/v1/overview', 2).data;
-  const matching = useCounts(isFiltered ? others : null);
+  const matching = useData(isFiltered ? `/v1/jobs/count${query(others)}` : null, 5).data?.byStatus;
   const counts = isFiltered ? matching : overview?.jobs;
   const wanted = { ...others, status: status === 'all' ? '' : status };
   const newest = useList('/v1/jobs', { ...wanted, order: 'newest' }, 2);
@@ -66,17 +65,6 @@ function List({ filter, hasDetails }) {
     <//>
     ${!isFiltered && overview?.endedSagasCountedAt && html`<p class="more soft">
       The jobs that have ended were counted <${Since} at=${overview.endedSagasCountedAt} suffix=" ago" />.</p>`}`;
-}
-
-/**
- * Counts the jobs of a filter by status. For a tag or a code, the server reads each job, so a large number is counted seldom.
- * @param {Filter | null} filter
- */
-function useCounts(filter) {
-  const isLarge = useRef(false);
-  const { data } = useData(filter && `/v1/jobs/count${query(filter)}`, isLarge.current ? 60 : 5);
-  isLarge.current = Boolean(filter?.tag || filter?.code) && data?.count > largeCount;
-  return data?.byStatus;
 }
 
 /** @param {{ job: import('./job.js').JobBody }} props */
