@@ -68,6 +68,33 @@ public sealed class JobExamples
         Assert.Equal(["bob@example.com"], sent);
     }
 
+    [Fact]
+    public async Task A_key_debounces_an_export()
+    {
+        using var folder = new TempFolder();
+        await using var host = await ActorsTestHost.StartAsync(actors =>
+        {
+            actors.AddJob<Exporter>().Services.AddActorsOutbox<AppDb>();
+            actors.Services.AddDbContext<AppDb>(options => options.UseSqlite($"Data Source={folder.Combine("app.db")};Pooling=False"));
+        });
+        await using var scope = host.Services.CreateAsyncScope();
+        var (db, user) = (scope.ServiceProvider.GetRequiredService<AppDb>(), "ada");
+        await db.Database.EnsureCreatedAsync();
+        List<JobStatus> statuses = [];
+
+        foreach (var minutes in new[] { 3, 3, 6 })
+        {
+            db.Enqueue(new Export(), new() { Key = $"export-{user}", Replace = true, Delay = TimeSpan.FromMinutes(5) });
+            await db.SaveChangesAsync();
+            await host.SettleAsync();
+            await host.AdvanceAsync(TimeSpan.FromMinutes(minutes));
+            await host.SettleAsync();
+            statuses.Add((await host.Client.Jobs.Get<Export>("export-ada").DescribeAsync()).Status);
+        }
+
+        Assert.Equal([JobStatus.Scheduled, JobStatus.Scheduled, JobStatus.Succeeded], statuses);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
