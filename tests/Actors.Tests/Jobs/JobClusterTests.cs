@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Actors.Entities;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
@@ -62,6 +63,27 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
     [InlineData("unknown", 1)]
     public async Task A_silo_without_the_class_finds_its_retention_or_assumes_the_shortest(string name, int days)
         => Assert.Equal(days, (await Web.ServiceProvider.GetRequiredService<JobSilos>().FindRetentionAsync(name, Cancel)).TotalDays);
+
+    [Fact]
+    public void A_send_from_a_silo_without_the_class_is_repeated_only_within_the_shortest_retention()
+    {
+        var send = new StoredSend
+        {
+            Name = "send",
+            Kind = "saga/mail",
+            Key = "m",
+            Command = "enqueue",
+            Body = "{}",
+            Job = new SentJob(DueAt: null, Tags: []),
+            Chain = default!,
+            DueAt = default,
+            TriedSince = default,
+        };
+
+        var days = silos.Cluster.Silos.Take(2).Select(silo => silo.ServiceProvider.GetRequiredService<ISendTargets>().MemoryOf(send).Days);
+
+        Assert.Equal([1, 30], days);
+    }
 
     [Fact]
     public void Neither_the_rebalancer_nor_the_repartitioner_may_move_a_job()

@@ -1,5 +1,6 @@
 using Actors.Jobs;
 using Actors.Locks;
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Storage.Memory;
@@ -96,6 +97,26 @@ public sealed class JobPauseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_job_that_has_got_its_lock_and_waits_for_a_slot_gives_it_back_after_a_pause()
+    {
+        await StartAsync(actors => actors.AddJob<SendMail, Mail>(job => job.ConcurrencyMax(1).Hold(x => x.Input.Tenant)));
+        var held = await _host.Client.Locks.AcquireAsync("acme", cancellationToken: Cancel);
+        var job = await EnqueueAsync("m");
+        await Eventually.HoldsAsync(async () => (await DescribeLockAsync("acme")).Waiting > 0);
+        await Jobs.EnqueueAsync(new Mail("other"), new() { Id = "slow" }, Cancel);
+        await _errands.UntilBegunAsync("slow");
+        await held.DisposeAsync();
+        await Eventually.HoldsAsync(async () => (await job.Saga.DescribeAsync(Cancel)).WaitsFor != SagaWaitReason.Lock);
+
+        await Jobs.PauseAsync("mail", cancellationToken: Cancel);
+        _errands.EndAll();
+        await _host.AdvanceAsync(TimeSpan.FromSeconds(30));
+
+        await UntilFreeAsync("acme");
+        Assert.Equal(["slow"], _errands.Begun);
+    }
+
+    [Fact]
     public async Task Paused_jobs_say_why_they_wait_cost_no_writes_and_can_be_cancelled()
     {
         await StartAsync(actors => actors.AddJob<SendMail>());
@@ -113,6 +134,51 @@ public sealed class JobPauseTests : IAsyncDisposable
         Assert.Equal(JobStatus.Cancelled, (await later.CancelAsync(cancellationToken: Cancel)).Status);
     }
 
+    [Fact]
+    public async Task A_job_waits_without_using_an_attempt_while_its_pause_cannot_be_read()
+    {
+        var outage = new Outage { IsOn = true };
+        await StartAsync(actors => AddDatabases(actors, 1, outage).AddJob<SendMail, Mail>(job => job.Retry(1)));
+        _errands.EndAll();
+
+        var job = await EnqueueAsync("m");
+        await Eventually.HoldsAsync(async () => (await job.DescribeAsync(Cancel)).Error?.Code == SagaErrorCodes.HeldBack);
+        Assert.Empty(_errands.Begun);
+
+        outage.IsOn = false;
+        await Jobs.UntilCountAsync(JobStatus.Succeeded, 1);
+    }
+
+    [Fact]
+    public async Task One_of_several_databases_that_is_down_neither_stops_a_class_nor_ends_its_pause()
+    {
+        var outage = new Outage();
+        await StartAsync(actors => AddDatabases(actors, 2, outage).AddJob<SendMail>().AddJob<SendReset>());
+        var pauses = _host.Services.GetRequiredService<JobPauses>();
+        await Jobs.PauseAsync("reset", cancellationToken: Cancel);
+        ClassMode[] before = [await pauses.ReadAsync("mail"), await pauses.ReadAsync("reset")];
+
+        outage.IsOn = true;
+        await Eventually.HoldsAsync(async () =>
+        {
+            Assert.Equal(before, await Task.WhenAll(pauses.ReadAsync("mail"), pauses.ReadAsync("reset")));
+            return outage.Refused >= 4;
+        });
+
+        Assert.Equal([ClassMode.Running, ClassMode.Paused], before);
+    }
+
+    private static ActorsBuilder AddDatabases(ActorsBuilder actors, int count, Outage outage)
+    {
+        for (var index = 0; index < count; index++)
+        {
+            actors.Services.AddSingleton<IRecordDatabase>(
+                services => new WithoutPauses(new MemoryDatabase(services.GetRequiredService<TimeProvider>()), outage));
+        }
+
+        return actors;
+    }
+
     private Task<JobHandle> EnqueueAsync(string id) => Jobs.EnqueueAsync(new Mail(), new() { Id = id }, Cancel);
 
     private Task<LockDescription> DescribeLockAsync(string name) => _host.Client.Locks.DescribeAsync(name, new DescribeLock(), Cancel);
@@ -128,4 +194,30 @@ public sealed class JobPauseTests : IAsyncDisposable
         _errands.AddTo(actors);
         configure(actors);
     });
+
+    private sealed class Outage
+    {
+        private volatile bool _isOn;
+        private int _refused;
+
+        internal bool IsOn { get => _isOn; set => _isOn = value; }
+
+        internal int Refused => Volatile.Read(ref _refused);
+
+        internal void Check(IReadOnlyList<RecordKey> keys)
+        {
+            if (!IsOn || keys.All(key => key.Kind != GrainTypes.JobClass)) return;
+            Interlocked.Increment(ref _refused);
+            throw new IOException("The database is down.");
+        }
+    }
+
+    private sealed class WithoutPauses(IRecordDatabase inner, Outage outage) : DatabaseWrapper(inner)
+    {
+        public override Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
+        {
+            outage.Check(keys);
+            return base.ReadAsync(keys, cancellationToken);
+        }
+    }
 }
