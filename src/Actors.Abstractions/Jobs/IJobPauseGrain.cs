@@ -40,6 +40,6 @@ internal sealed record JobPause(
     /// <summary>How long a silo acts on what it has read about a pause. It passes also while a test holds the clock.</summary>
     internal static TimeSpan ReadingLifetime { get; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a caller waits until all earlier readings have expired. The margin covers timers and the rates of clocks.</summary>
+    /// <summary>How long a caller waits until all earlier readings have expired. The margin covers timers and clock drift.</summary>
     internal static TimeSpan SpreadTime { get; } = ReadingLifetime * 1.1;
 }

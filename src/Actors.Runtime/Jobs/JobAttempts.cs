@@ -26,7 +26,7 @@ internal static class JobAttempts
         return saga with { Job = job with { FailedAttempts = kept, StackTrace = trace } };
     }
 
-    /// <summary>Stores the time of the next attempt, which the saga itself lacks during a short delay and once that time has come.</summary>
+    /// <summary>Stores the time of the next attempt, which the saga lacks during a short delay and once that time has come.</summary>
     public static SagaState NoteNext(SagaState saga, DateTimeOffset at)
         => saga.Job is { } job ? saga with { Job = job with { NextAttemptAt = at } } : saga;
 

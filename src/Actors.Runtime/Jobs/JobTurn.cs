@@ -53,7 +53,8 @@ internal sealed class JobTurn(string id, JobClass? ownClass, JobLimiters silo, A
         if (!QueueMachine.BelongsInQueue(job)) return QueueMachine.Remove(decision);
         if (IsPaused) decision = QueueMachine.YieldLock(decision);
         var hasLanes = ownClass is not { Limits.HoldPermits: null };
-        return QueueMachine.Place(context, decision, new QueueRoute(IsPulled, ownClass is not null, hasLanes, FindLock(context, decision.Next!)));
+        var route = new QueueRoute(IsPulled, ownClass is not null, hasLanes, FindLock(context, decision.Next!));
+        return QueueMachine.Place(context, decision, route);
     }
 
     /// <summary>Call it when a decision that writes has been stored, or has failed.</summary>

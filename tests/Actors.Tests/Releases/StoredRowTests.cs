@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using Actors.Entities;
 using Actors.Erasure;
 using Actors.GrainStorage;
+using Actors.Jobs;
 using Actors.Leaders;
 using Actors.Leaders.Partitions;
 using Actors.Leases;
@@ -28,6 +29,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
     private static readonly Dictionary<string, Type> States = new()
     {
         ["entity"] = typeof(EntityState),
+        ["job-class"] = typeof(JobPauseState),
         ["lock"] = typeof(LockState),
         ["lock-claim"] = typeof(LockClaim),
         ["partition-group"] = typeof(PartitionState),
