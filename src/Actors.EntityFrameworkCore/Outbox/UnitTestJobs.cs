@@ -30,16 +30,30 @@ internal static class UnitTestJobs
         OutboxTable.RequireInModel(context);
         var kind = SagaKeys.Kind(JobAttribute.NameOf(typeof(TInput)));
         var messages = context.Set<OutboxMessage>().IgnoreQueryFilters().AsNoTracking().ToList().FindAll(message => message.Kind == kind);
-        var cancellations = messages.Where(message => message.Type == MessageType.CancelJob).ToLookup(message => message.Target);
+        var ofTargets = messages.ToLookup(message => message.Target);
         var jobs = from message in messages
                    where message.IsJob
+                   let request = Messages.ReadJob(message)
+                   where request.InputType == JobRequest.NameOfType(typeof(TInput))
                    let call = JsonNode.Parse(message.Body)![CallMember].Deserialize<Call>() ?? new Call(Number: 0, new JobOptions())
-                   let input = ActorsJson.ReadStored<TInput>(Messages.ReadJob(message).Input)
+                   let input = ActorsJson.ReadStored<TInput>(request.Input)
                    let caller = MessageMetadata.Read(message)?.Context ?? ActorsContext.Empty
-                   let isCancelled = cancellations[message.Target].Any(cancellation => cancellation.Sequence > message.Sequence)
+                   let isCancelled = IsCancelled(message, [.. ofTargets[message.Target]])
                    orderby call.Number
                    select new EnqueuedJob<TInput>(message.Key, input, call.Options, caller, isCancelled);
         return [.. jobs];
+    }
+
+    /// <summary>The numbers order different saves. Within one save, each message names the one that it follows.</summary>
+    private static bool IsCancelled(OutboxMessage job, List<OutboxMessage> ofTarget)
+    {
+        var later = ofTarget.FindAll(message => message.Sequence > job.Sequence);
+        for (var message = job; message is not null; message = ofTarget.Find(earlier => earlier.Id == message.Follows))
+        {
+            later.Remove(message);
+        }
+
+        return later.Exists(message => message.Type == MessageType.CancelJob);
     }
 
     /// <summary>One call of <c>Enqueue</c>.</summary>

@@ -57,6 +57,44 @@ public sealed class UnitTestJobTests : IDisposable
     }
 
     [Fact]
+    public void Each_call_under_a_key_is_listed_with_its_options()
+    {
+        using var books = Open("private");
+        books.Enqueue(new Memo("first"), new JobOptions { Key = "user-7" });
+        books.SaveChanges();
+        books.CancelJob<Memo>("user-7");
+        books.SaveChanges();
+        books.Enqueue(new Memo("second"), new JobOptions { Key = "user-7", Replace = true });
+        books.SaveChanges();
+
+        var jobs = books.GetEnqueuedJobs<Memo>().Select(job => (job.Input.Text, job.Options.Key, job.Options.Replace, job.IsCancelled));
+
+        Assert.Equal([("first", "user-7", false, true), ("second", "user-7", true, false)], jobs);
+    }
+
+    [Fact]
+    public void A_cancellation_before_a_key_in_the_same_save_does_not_mark_its_job_in_any_order_of_the_rows()
+    {
+        using var books = Open("private");
+        books.CancelJob<Memo>("user-7");
+        books.Enqueue(new Memo("kept"), new JobOptions { Key = "user-7" });
+        books.SaveChanges();
+        books.Database.ExecuteSqlRaw("UPDATE actors_outbox SET sequence = 100 WHERE name = 'cancel'");
+
+        Assert.False(Assert.Single(books.GetEnqueuedJobs<Memo>()).IsCancelled);
+    }
+
+    [Fact]
+    public void An_input_of_another_type_with_the_same_name_is_not_listed()
+    {
+        using var books = Open("private");
+        books.Enqueue(new OtherMemo("of another module"));
+        books.SaveChanges();
+
+        Assert.Empty(books.GetEnqueuedJobs<Memo>());
+    }
+
+    [Fact]
     public void A_job_that_was_rolled_back_or_never_saved_is_not_listed()
     {
         using var books = Open("private");
@@ -133,6 +171,9 @@ public sealed class UnitTestJobTests : IDisposable
         _connection.Open();
         return database == "private" ? options.UseSqlite(_connection) : options.UseSqlite(_connection.ConnectionString);
     }
+
+    [Job("memo")]
+    private sealed record OtherMemo(string Text);
 
     private sealed record Confirmation([Secret] string Link);
 }
