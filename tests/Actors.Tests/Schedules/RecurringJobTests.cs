@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Actors.Erasure;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Schedules;
