@@ -42,7 +42,7 @@ public sealed class JobRecipeTests(JobRecipeTests.App fixture) : IClassFixture<J
             using var language = ActorsContext.Set("ui-culture", CultureInfo.CurrentUICulture.Name);
             await next(http);
         });
-        app.Run(_ => Host.Client.Jobs.EnqueueAsync(new Salute(formats)));
+        app.Run(async _ => await Host.Client.Jobs.EnqueueAsync(new Salute(formats)));
         var pipeline = app.Build();
 
         await Task.Run(() =>

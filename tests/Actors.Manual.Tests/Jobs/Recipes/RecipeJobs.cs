@@ -39,8 +39,8 @@ public sealed class ResizePhoto(AppDb db, Gallery gallery) : IJob<Resize>
         async Task CountAsync()
         {
             var album = db.Albums.Where(row => row.Id == input.AlbumId);
-            await album.ExecuteUpdateAsync(set => set.SetProperty(row => row.PhotosLeft, row => row.PhotosLeft - 1));
-            if (await album.AnyAsync(row => row.PhotosLeft == 0)) db.Enqueue(new Publish(input.AlbumId));
+            await album.ExecuteUpdateAsync(set => set.SetProperty(row => row.PhotosLeft, row => row.PhotosLeft - 1), cancellationToken);
+            if (await album.AnyAsync(row => row.PhotosLeft == 0, cancellationToken)) db.Enqueue(new Publish(input.AlbumId));
         }
     }
 }
