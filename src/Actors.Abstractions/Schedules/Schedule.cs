@@ -154,12 +154,22 @@ public sealed record ScheduleTarget
     [Id(5)]
     public bool IsJob { get; init; }
 
+    /// <summary>The type of a job's input, which a put checks. It is not stored.</summary>
+    [Id(6)]
+    internal InputTypeName InputType { get; init; }
+
     /// <summary>Enqueues a job for each occurrence. The job finds the occurrence's time in its context's <c>DueAt</c>.</summary>
     /// <param name="input">The input of every job. Its type selects the job's class.</param>
     public static ScheduleTarget Enqueue(object input)
     {
         ArgumentNullException.ThrowIfNull(input);
-        return new ScheduleTarget { Saga = JobAttribute.NameOf(input.GetType()), Body = ActorsJson.WriteRequest(input), IsJob = true };
+        return new ScheduleTarget
+        {
+            Saga = JobAttribute.NameOf(input.GetType()),
+            Body = ActorsJson.WriteRequest(input),
+            IsJob = true,
+            InputType = new InputTypeName(JobRequest.NameOfType(input.GetType())),
+        };
     }
 
     /// <summary>Starts a saga for each occurrence.</summary>
@@ -188,3 +198,12 @@ public sealed record ScheduleTarget
 /// <param name="Schedule">The schedule's name.</param>
 /// <param name="DueAt">When the saga was to start, in UTC. After downtime, that can be long ago.</param>
 public sealed record Occurrence(string Schedule, DateTimeOffset DueAt);
+
+/// <summary>The name of a type, or null. All are equal, so that a target equals the one that was stored from it.</summary>
+[GenerateSerializer, Immutable, Alias("Actors.Schedules.InputTypeName")]
+internal readonly record struct InputTypeName([property: Id(0)] string? Value)
+{
+    public bool Equals(InputTypeName other) => true;
+
+    public override int GetHashCode() => 0;
+}

@@ -46,10 +46,11 @@ internal sealed partial class JobSilos(
         => (await FindAsync(name, Others(), cancellationToken)).FirstOrDefault();
 
     /// <summary>Reads an input on another silo that has the class. Returns null if none does.</summary>
-    internal async Task<JobInput?> ReadElsewhereAsync(string name, string id, string input, CancellationToken cancellationToken)
+    internal async Task<JobInput?> ReadElsewhereAsync(
+        string name, string id, string input, string? inputType, CancellationToken cancellationToken)
     {
         var able = await FindAsync(name, Others(), cancellationToken);
-        var reply = await inputs.AskAsync(able, silo => silo.ReadAsync(name, id, input), cancellationToken);
+        var reply = await inputs.AskAsync(able, silo => silo.ReadAsync(name, id, input, inputType), cancellationToken);
         return reply.Answers.Count == 0 ? null : reply.Answers[0];
     }
 
@@ -99,7 +100,7 @@ internal sealed partial class JobSilos(
 internal interface IJobInputService : IGrainService
 {
     [Alias("Read")]
-    Task<JobInput> ReadAsync(string name, string id, string input);
+    Task<JobInput> ReadAsync(string name, string id, string input, string? inputType);
 
     /// <summary>Returns null if this silo lacks the class too.</summary>
     [Alias("FindRetention")]
@@ -111,14 +112,14 @@ internal interface IJobInputService : IGrainService
 internal sealed record JobInput([property: Id(0)] string Input, [property: Id(1)] Refusal? Refusal);
 
 /// <inheritdoc cref="IJobInputService"/>
-internal sealed class JobInputService(GrainId id, Silo silo, ILoggerFactory loggers, SagaRegistry registry)
+internal sealed class JobInputService(GrainId id, Silo silo, ILoggerFactory loggers, SagaRegistry registry, JobInputTypes inputTypes)
     : GrainService(id, silo, loggers), IJobInputService
 {
-    public Task<JobInput> ReadAsync(string name, string id, string input)
+    public Task<JobInput> ReadAsync(string name, string id, string input, string? inputType)
     {
         if (registry.Jobs.Find(name) is not { } job) return Task.FromResult(new JobInput("", registry.Jobs.RefuseUnknown(name)));
         var (stored, refusal) = job.Blueprint.ReadInput(id, input);
-        return Task.FromResult(new JobInput(stored, refusal));
+        return Task.FromResult(new JobInput(stored, inputTypes.Check(name, inputType) ?? refusal));
     }
 
     public Task<TimeSpan?> FindRetentionAsync(string name) => Task.FromResult(registry.Jobs.Find(name)?.Blueprint.Plan.Retention);

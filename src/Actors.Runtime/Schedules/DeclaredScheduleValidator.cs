@@ -1,5 +1,6 @@
 using Actors.Entities;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Sagas.Definitions;
 using Microsoft.Extensions.Options;
 
@@ -7,7 +8,11 @@ namespace Actors.Schedules;
 
 /// <summary>Keeps a silo from starting with a schedule that could never run.</summary>
 internal sealed class DeclaredScheduleValidator(
-    IEnumerable<DeclaredSchedule> declared, IEnumerable<EntityRegistration> entities, SagaRegistry sagas, TimeProvider time)
+    IEnumerable<DeclaredSchedule> declared,
+    IEnumerable<EntityRegistration> entities,
+    SagaRegistry sagas,
+    JobInputTypes inputTypes,
+    TimeProvider time)
     : IValidateOptions<Registrations>
 {
     public ValidateOptionsResult Validate(string? name, Registrations options)
@@ -32,6 +37,7 @@ internal sealed class DeclaredScheduleValidator(
         if (refusal is not null) return refusal.Detail;
         if (schedule.Target.EntityType is { } type) return IsRegistered(type) ? null : $"Add the entity type '{type}' with AddEntity.";
 
+        if (inputTypes.Check(schedule.Target.Saga!, schedule.Target.InputType.Value) is { } otherType) return otherType.Detail;
         var saga = sagas.Newest(schedule.Target.Saga!);
         if (saga is null && schedule.Target.IsJob) return $"Add the class of the job '{schedule.Target.Saga}' with AddJob.";
 

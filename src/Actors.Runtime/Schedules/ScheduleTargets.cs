@@ -11,7 +11,7 @@ namespace Actors.Schedules;
 
 /// <summary>Checks what a schedule is to do, and does it. Every call can be repeated.</summary>
 internal sealed class ScheduleTargets(
-    IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas, SagaRegistry registry, JobSilos jobSilos)
+    IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas, SagaRegistry registry, JobSilos jobSilos, JobInputTypes inputTypes)
 {
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
     internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(
@@ -25,9 +25,11 @@ internal sealed class ScheduleTargets(
             return (target with { Body = commands.MarkSecrets(type, command, body) }, null);
         }
 
+        if (inputTypes.Check(target.Saga!, target.InputType.Value) is { } otherType) return (target, otherType);
         if (target.IsJob && registry.Jobs.Find(target.Saga!) is null)
         {
-            var read = await jobSilos.ReadElsewhereAsync(target.Saga!, ScheduleMachine.IdOf(name, now), target.Body!, cancellationToken);
+            var id = ScheduleMachine.IdOf(name, now);
+            var read = await jobSilos.ReadElsewhereAsync(target.Saga!, id, target.Body!, target.InputType.Value, cancellationToken);
             return read is null ? (target, registry.Jobs.RefuseUnknown(target.Saga!)) : (target with { Body = read.Input }, read.Refusal);
         }
 

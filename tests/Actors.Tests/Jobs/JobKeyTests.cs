@@ -1,5 +1,6 @@
 using Actors.Feed;
 using Actors.Jobs;
+using Actors.Schedules;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Jobs.KeyHost;
@@ -13,6 +14,8 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     private readonly string _key = NewId();
+
+    private static Schedule OtherSchedule => new(ScheduleTarget.Enqueue(new OtherModule.Sync("other"))) { Cron = "@yearly" };
 
     private JobHandle Job => node.Jobs.Get<Sync>(_key);
 
@@ -306,6 +309,7 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
             () => node.Jobs.EnqueueAsync(new OtherModule.Sync("other"), cancellationToken: Cancel),
             () => node.Jobs.EnqueueAsync(new OtherModule.Sync("other"), new() { Key = _key, Replace = true }, Cancel),
             () => node.Host.Client.Entities.Get<Desk>(_key).ExecuteAsync(new AskForOtherSync(), cancellationToken: Cancel),
+            () => node.Host.Client.Schedules.PutAsync(_key, OtherSchedule, cancellationToken: Cancel),
         ];
 
         foreach (var way in ways)
