@@ -88,6 +88,10 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     /// <summary>Whether a silo puts it for <c>AddSchedule</c>. Only a request has this, and never a stored schedule.</summary>
     [Id(10)]
     internal bool IsRegistered { get; init; }
+
+    /// <summary>Whether the caller cannot name a context, as over HTTP, so that the stored one stays. Only a request has this.</summary>
+    [Id(11)]
+    internal bool KeepsContext { get; init; }
 }
 
 /// <summary>The tags of a schedule, compared by their values.</summary>

@@ -56,7 +56,11 @@ internal static class ScheduleEndpoints
 
         // A schedule that does not exist has version 0.
         Task<ScheduleReply.Done> WriteAsync(long? version)
-            => actors.Schedules.PutIfAsync(name, body.Value.Read(), absent.IsSet ? 0 : version, http.RequestAborted);
+        {
+            // An operator who changes the time of a tenant's schedule has no way to name that tenant.
+            var schedule = body.Value.Read() with { KeepsContext = ActorsContext.Current.Count == 0 };
+            return actors.Schedules.PutIfAsync(name, schedule, absent.IsSet ? 0 : version, http.RequestAborted);
+        }
 
         async Task<long?> VersionAsync()
             => (await actors.Schedules.DescribeAsync(name, http.RequestAborted).ConfigureAwait(false))?.Version;

@@ -45,7 +45,7 @@ internal sealed partial class ScheduleGrain(
         var outcome = await Cell.ExecuteAsync(
             (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null, caller));
         var losesValue = before?.Any(value => caller.GetValueOrDefault(value.Key) != value.Value) is true;
-        if (losesValue && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
+        if (losesValue && !schedule.KeepsContext && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
         Report(outcome);
         return await ReplyAsync(outcome);
     }

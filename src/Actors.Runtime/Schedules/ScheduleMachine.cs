@@ -37,9 +37,9 @@ internal static class ScheduleMachine
         ActorsContext? caller = null)
     {
         var stored = image.State;
-        var context = caller ?? ActorsContext.Empty;
+        var context = (schedule.KeepsContext ? stored?.Context : caller) ?? ActorsContext.Empty;
         DateTimeOffset? registeredAt = schedule.IsRegistered ? stored?.RegisteredAt ?? now.Utc : null;
-        schedule = schedule with { IsRegistered = false };
+        schedule = schedule with { IsRegistered = false, KeepsContext = false };
         if (stored?.Schedule == schedule && stored.Context.Equals(context))
         {
             // Who has put it is no change of the schedule, so it gets no version and no event.

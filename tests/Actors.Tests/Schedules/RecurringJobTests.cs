@@ -121,6 +121,19 @@ public sealed class RecurringJobTests : IAsyncLifetime
         Assert.True(Logged("The schedule 'shared' had the context"));
     }
 
+    [Fact]
+    public async Task An_operator_changes_the_time_of_a_schedule_and_keeps_its_tenant()
+    {
+        using (ActorsContext.Set("tenant", "bolt")) await Schedules.PutAsync("edited", Rare, Cancel);
+        var stored = await _host.Http.GetFromJsonAsync<JsonNode>("/v1/schedules/edited", Cancel);
+
+        using var reply = await _host.Http.PutAsJsonAsync("/v1/schedules/edited", new { cron = "@monthly", to = stored!["to"] }, Cancel);
+
+        reply.EnsureSuccessStatusCode();
+        var edited = await Schedules.DescribeAsync("edited", Cancel);
+        Assert.Equal(("@monthly", "bolt"), (edited!.Schedule.Cron, edited.Context?["tenant"]));
+    }
+
     private bool Logged(string text) => _log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal));
 
     private async Task<IEnumerable<string>> OrphansAsync()

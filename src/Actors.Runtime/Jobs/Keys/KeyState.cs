@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Actors.Feed;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
