@@ -188,7 +188,7 @@ public sealed class JobMessageTests(SqliteBooks app)
 
         await app.Host.SettleAsync(cancellationToken: Cancel);
 
-        Assert.Equal((runs, 1 - runs), (await app.CountLinesAsync(id), (await app.DropFailedAsync(id)).Count()));
+        Assert.Equal((runs, 1 - runs), (await app.CountLinesAsync(id), (await app.DropFailedAsync(id)).Length));
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
 
         await OnWeb.Jobs.ResumeAsync("invoice", cancellationToken: Cancel);
         await OnWeb.Jobs.UntilCountAsync("invoice", JobStatus.Succeeded, 9);
-        foreach (var silo in new[] { worker, joined }) await silos.Cluster.StopSiloAsync(silo).WaitAsync(Cancel);
+        foreach (var silo in new[] { worker, joined }) await silos.Cluster.StopSiloAsync(silo, Cancel);
     }
 
     [Theory]

@@ -1,4 +1,3 @@
-using Actors.Erasure;
 using Actors.Jobs;
 using static Actors.Tests.Sagas.JobHost;
 
