@@ -45,14 +45,3 @@ internal sealed record KeyedJobReply
 /// <param name="NextRunAt">When the run that follows is due; null if none does.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Jobs.KeyDescription")]
 internal sealed record KeyDescription([property: Id(0)] DateTimeOffset EnqueuedAt, [property: Id(1)] DateTimeOffset? NextRunAt);
-
-/// <summary>What an enqueue does to the run that waits under its key. The names are stored.</summary>
-internal enum KeyRule
-{
-    /// <summary>The job has no key.</summary>
-    None = 0,
-
-    Keep = 1,
-
-    Replace = 2,
-}

@@ -16,14 +16,16 @@ public sealed record JobOptions
     public string? Key { get; init; }
 
     /// <summary>
-    /// Whether this input, time and tags replace those of the job that waits under the <see cref="Key"/>. Default: false, it stays as it is.
+    /// Whether this input, time and tags replace those of the job that waits under the <see cref="Key"/>. Default: false, it is kept.
     /// </summary>
     public bool Replace { get; init; }
 
     /// <summary>How long after it is enqueued the job runs. 0 to 365 days. Default: null, at once.</summary>
     public TimeSpan? Delay { get; init; }
 
-    /// <summary>When the job runs, instead of <see cref="Delay"/>. At most a year ahead. A time that has passed means now.</summary>
+    /// <summary>
+    /// When the job runs, instead of <see cref="Delay"/>. At most a year ahead. A time that has passed means now. Default: null, at once.
+    /// </summary>
     public DateTimeOffset? At { get; init; }
 
     /// <summary>Tags to find and purge the job by, at most 16 with 1 to 100 characters each. Default: none.</summary>

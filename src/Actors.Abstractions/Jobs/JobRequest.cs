@@ -25,8 +25,8 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
     /// <inheritdoc cref="StartSaga.InputType"/>
     internal string? InputType { get; init; }
 
-    /// <summary>Whether <see cref="Id"/> is a key, and what happens to the run that waits under it.</summary>
-    internal KeyRule KeyRule { get; init; }
+    /// <summary>What happens to the run that waits under the key; null if <see cref="Id"/> is no key.</summary>
+    internal KeyRule? KeyRule { get; init; }
 
     /// <summary>Returns the request, and why it cannot be enqueued or null. The job has the name of the input's own type.</summary>
     internal static (JobRequest Request, Refusal? Refusal) Read(object input, JobOptions? options, DateTimeOffset now)
@@ -84,13 +84,13 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
     /// <param name="requestId">The same in all attempts of one call.</param>
     /// <param name="retention">For how long the caller can repeat the call.</param>
     internal EnqueueByKey ToKeyed(long nonce, string requestId, TimeSpan retention)
-        => new(ToStart(nonce), KeyRule == KeyRule.Replace, requestId, retention);
+        => new(ToStart(nonce), KeyRule is Jobs.KeyRule.Replace, requestId, retention);
 
-    private static KeyRule RuleOf(JobOptions options) => options switch
+    private static KeyRule? RuleOf(JobOptions options) => options switch
     {
-        { Key: null } => KeyRule.None,
-        { Replace: true } => KeyRule.Replace,
-        _ => KeyRule.Keep,
+        { Key: null } => null,
+        { Replace: true } => Jobs.KeyRule.Replace,
+        _ => Jobs.KeyRule.Keep,
     };
 
     /// <summary>A time that is long past would put the job before all others in the queue.</summary>

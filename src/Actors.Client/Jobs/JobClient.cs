@@ -37,7 +37,7 @@ public sealed class JobClient
     {
         var (request, refusal) = JobRequest.Read(input, options, _time.GetUtcNow());
         if (refusal is not null) throw new ActorsException(refusal);
-        var isCreated = request.KeyRule == KeyRule.None
+        var isCreated = request.KeyRule is null
             ? (await EnqueueAsync(request, options?.At, cancellationToken).ConfigureAwait(false)).Created
             : (await EnqueueByKeyAsync(request, RequestIds.New(), cancellationToken).ConfigureAwait(false)).IsCreated;
         return new JobHandle(_sagas.Get(request.Name, request.Id)) { IsCreated = isCreated };
@@ -131,7 +131,10 @@ public sealed class JobClient
     }
 
     internal Task<KeyedJobReply> EnqueueByKeyAsync(JobRequest request, string requestId, CancellationToken cancellationToken)
-        => _sagas.Get(request.Name, request.Id).EnqueueByKeyAsync(request.ToKeyed(NewNonce(), requestId, RequestRetention), cancellationToken);
+    {
+        var keyed = request.ToKeyed(NewNonce(), requestId, RequestRetention);
+        return _sagas.Get(request.Name, request.Id).EnqueueByKeyAsync(keyed, cancellationToken);
+    }
 
     private static long NewNonce() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 

@@ -18,7 +18,14 @@ internal static class SendStarts
     {
         var start = new StartSaga { Input = send.Body, Tags = [TagOf(sender, send)] };
         if (send.Job is not { } job) return start;
-        return start with { Tags = [.. start.Tags, .. job.Tags], DueAt = job.DueAt, IsJob = true, IsTyped = true, InputType = job.InputType };
+        return start with
+        {
+            Tags = [.. start.Tags, .. job.Tags],
+            DueAt = job.DueAt,
+            IsJob = true,
+            IsTyped = true,
+            InputType = job.InputType,
+        };
     }
 
     /// <summary>A receipt recognizes the repeats of this send, so the job needs no tag for that.</summary>
@@ -26,7 +33,7 @@ internal static class SendStarts
     {
         var start = StartOf(sender, send) with { Tags = send.Job!.Tags };
         var requestId = $"{TagOf(sender, send)}/{send.DueAt.UtcTicks:x}";
-        return new EnqueueByKey(start, send.Job.KeyRule == KeyRule.Replace, requestId, DurableCommand.SendRetention);
+        return new EnqueueByKey(start, send.Job.KeyRule is KeyRule.Replace, requestId, DurableCommand.SendRetention);
     }
 
     /// <summary>Leaves room for the tag of the send.</summary>

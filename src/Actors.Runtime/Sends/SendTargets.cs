@@ -42,7 +42,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
     public TimeSpan MemoryOf(StoredSend send)
     {
         if (DefinitionOf(send) is not { } definition) return DurableCommand.SendRetention;
-        if (send.Job is { KeyRule: not KeyRule.None }) return DurableCommand.SendRetention;
+        if (send.Job is { KeyRule: not null }) return DurableCommand.SendRetention;
         if (send.IsSignal && sagas.Newest(definition) is null) return SendSignals.RetentionMin;
 
         // Only a silo with the class knows how long its jobs are kept.
@@ -60,7 +60,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         var refused = await (send switch
         {
             { IsSignal: true } => SendSignals.SendAsync(SagaOf(send), by, send, cancellationToken),
-            { Job.KeyRule: not KeyRule.None } => EnqueueByKeyAsync(by, send, cancellationToken),
+            { Job.KeyRule: not null } => EnqueueByKeyAsync(by, send, cancellationToken),
             _ when isToSaga => StartAsync(by, send, cancellationToken),
             _ => ExecuteAsync(by, send, cancellationToken),
         });

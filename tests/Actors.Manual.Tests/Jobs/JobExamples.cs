@@ -116,6 +116,39 @@ public sealed class JobExamples
     }
 
     [Fact]
+    public async Task A_job_is_forgotten_after_its_retention()
+    {
+        await using var host = await ActorsTestHost.StartAsync(actors =>
+        {
+            actors.AddJob<SendMail, Letter>(job => job.Retry(TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(2), TimeSpan.FromHours(1)));
+            actors.AddJob<SendMail, Letter>(job => job.Retention(TimeSpan.FromDays(1)));
+            actors.Services.AddSingleton(new ConcurrentQueue<string>());
+        });
+        var job = await host.Client.Jobs.EnqueueAsync(new Letter("ada@example.com", "Hello"));
+        await host.SettleAsync();
+
+        await host.AdvanceAsync(TimeSpan.FromHours(25));
+
+        await Eventually.HoldsAsync(async () => await host.Client.Jobs.CountAsync(new() { Prefix = job.Id }) == 0, "the job is deleted");
+    }
+
+    [Fact]
+    public async Task A_job_that_is_too_early_tries_again_without_using_its_only_attempt()
+    {
+        var files = new Files();
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.AddJob<Download, Archive>(job => job.Retry(attempts: 1)).Services.AddSingleton(files));
+        var job = await host.Client.Jobs.EnqueueAsync(new Archive());
+        await host.SettleAsync();
+        Assert.Equal(JobStatus.Scheduled, (await job.DescribeAsync()).Status);
+
+        files.IsReady = true;
+        await host.AdvanceAsync(TimeSpan.FromSeconds(31));
+
+        Assert.Equal(JobStatus.Succeeded, (await job.WaitAsync().WaitAsync(Eventually.DefaultTimeout)).Status);
+    }
+
+    [Fact]
     public async Task An_observer_sees_the_progress()
     {
         await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<Exporter>());
@@ -158,6 +191,22 @@ public sealed class JobExamples
     public sealed record Night(string[] Tenants);
 
     public sealed record Report;
+
+    public sealed record Archive;
+
+    public sealed class Files
+    {
+        public bool IsReady { get; set; }
+    }
+
+    public sealed class Download(Files files) : IJob<Archive>
+    {
+        public Task RunAsync(Archive input, JobContext job, CancellationToken cancellationToken)
+        {
+            if (!files.IsReady) job.TryAgainIn(TimeSpan.FromSeconds(30));
+            return Task.CompletedTask;
+        }
+    }
 
     public sealed class AppDb(DbContextOptions<AppDb> options) : DbContext(options)
     {

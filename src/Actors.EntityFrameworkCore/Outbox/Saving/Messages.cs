@@ -35,7 +35,7 @@ internal static class Messages
         Tags = job.Tags.IsEmpty ? null : JsonSerializer.Serialize(job.Tags),
         JobInput = job.Input,
         JobInputType = job.InputType,
-        HasGeneratedId = hasGeneratedId && job.KeyRule == KeyRule.None,
+        HasGeneratedId = hasGeneratedId && job.KeyRule is null,
     };
 
     internal static JobRequest ReadJob(OutboxMessage message)
@@ -107,7 +107,7 @@ internal static class Messages
 
     private static MessageType TypeOf(JobRequest job, bool isDroppable)
     {
-        if (job.KeyRule != KeyRule.None) return MessageType.KeyedJob;
+        if (job.KeyRule is not null) return MessageType.KeyedJob;
         return isDroppable ? MessageType.DroppableJob : MessageType.Job;
     }
 
@@ -148,7 +148,7 @@ internal sealed record JobBody(string Input, DateTimeOffset? DueAt)
 
     /// <inheritdoc cref="JobRequest.KeyRule"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public KeyRule KeyRule { get; init; }
+    public KeyRule? KeyRule { get; init; }
 
     internal static JobBody Of(JobRequest job) => new(job.Input, job.DueAt) { InputType = job.InputType, KeyRule = job.KeyRule };
 }

@@ -57,5 +57,5 @@ internal sealed record SentJob(DateTimeOffset? DueAt, ImmutableArray<string> Tag
 
     /// <inheritdoc cref="JobRequest.KeyRule"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public KeyRule KeyRule { get; init; }
+    public KeyRule? KeyRule { get; init; }
 }

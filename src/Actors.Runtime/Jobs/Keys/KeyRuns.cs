@@ -71,7 +71,7 @@ internal static class KeyRuns
     private static SagaDecision Write(DecisionContext context, SagaState job, string? eventType)
         => SagaDecisions.Write(context.Image, job, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero), eventType);
 
-    /// <summary>Builds a new state, so that nothing of the former run is copied by mistake. Only its locks must still be released.</summary>
+    /// <summary>Builds a new state, so that nothing of the former run is copied by mistake. Its locks must still be released.</summary>
     private static SagaState Make(DecisionContext context, SagaState former, WaitingRun run, string? remark)
     {
         var now = context.Now;

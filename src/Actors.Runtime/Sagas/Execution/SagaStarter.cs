@@ -20,7 +20,13 @@ internal sealed record StartServices(
 /// <param name="becomeJob">Connects the activation to the queue.</param>
 /// <param name="moveTo">Ends the activation, and has the next one made on another silo.</param>
 internal sealed class SagaStarter(
-    RecordKey key, SagaCommitter committer, SagaDriver driver, SagaLog log, StartServices silo, Action becomeJob, Action<SiloAddress> moveTo)
+    RecordKey key,
+    SagaCommitter committer,
+    SagaDriver driver,
+    SagaLog log,
+    StartServices silo,
+    Action becomeJob,
+    Action<SiloAddress> moveTo)
 {
     private SagaRegistry Registry => silo.Registry;
 
