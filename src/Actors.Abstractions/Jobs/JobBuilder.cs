@@ -95,8 +95,8 @@ public sealed class JobBuilder<TInput>
     }
 
     /// <summary>
-    /// Sets how long a job is kept after it has succeeded or was cancelled. After that, its id can run again. A failed job is always kept.
-    /// 1 to 3,650 days. Default: 30 days.
+    /// Sets how long a job is kept after it has succeeded or was cancelled. After that, its id can run again. A failed job is kept until
+    /// it is retried or cancelled, or its key runs again. 1 to 3,650 days. Default: 30 days.
     /// </summary>
     /// <remarks>A shorter time does not apply to the jobs that have already ended.</remarks>
     /// <exception cref="InvalidOperationException">The time is out of range.</exception>

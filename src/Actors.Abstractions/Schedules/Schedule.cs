@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Jobs;
@@ -86,11 +87,11 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
     public bool CatchUp { get; init; }
 
     /// <summary>Whether a silo puts it for <c>AddSchedule</c>. Only a request has this, and never a stored schedule.</summary>
-    [Id(10)]
+    [Id(10), JsonIgnore]
     internal bool IsRegistered { get; init; }
 
-    /// <summary>Whether the caller cannot name a context, as over HTTP, so that the stored one stays. Only a request has this.</summary>
-    [Id(11)]
+    /// <summary>Whether the stored values stay that the caller's context lacks, as over HTTP. Only a request has this.</summary>
+    [Id(11), JsonIgnore]
     internal bool KeepsContext { get; init; }
 }
 
@@ -159,7 +160,7 @@ public sealed record ScheduleTarget
     public bool IsJob { get; init; }
 
     /// <summary>The type of a job's input, which a put checks. It is not stored.</summary>
-    [Id(6)]
+    [Id(6), JsonIgnore]
     internal InputTypeName InputType { get; init; }
 
     /// <summary>Enqueues a job for each occurrence. The job finds the occurrence's time in its context's <c>DueAt</c>.</summary>

@@ -31,6 +31,7 @@ public sealed class JobHandle
         => AsJobAsync(Saga.DescribeAsync(cancellationToken));
 
     /// <summary>Waits until the job has succeeded, has failed or was cancelled. It also waits for a job that does not exist yet.</summary>
+    /// <remarks>With a key, it waits until no further run follows.</remarks>
     /// <exception cref="ActorsException">
     /// <see cref="ActorsErrorCode.Deadlock"/>: the caller is a grain, and the job's call of that grain has timed out. The job goes on.
     /// </exception>
@@ -68,7 +69,7 @@ public sealed class JobHandle
 
     /// <summary>
     /// Cancels the job. If its method runs, the token is signalled, and the job is cancelled when the method throws. If the method still
-    /// returns, the job has succeeded. Nothing is undone.
+    /// returns, the job has succeeded. Nothing is undone. With a key, the run that follows is cancelled too.
     /// </summary>
     /// <exception cref="ActorsException">
     /// The job has succeeded (<see cref="ActorsErrorCode.SagaNotCancellable"/>), or does not exist.
@@ -123,7 +124,7 @@ public sealed class JobHandle
         ValueTask<JobDescription> FirstAsync(Func<JobDescription, bool> isAwaited, CancellationToken stopping)
             => ObserveUntilAsync(stopping, cancellationToken).FirstAsync(isAwaited, cancellationToken);
 
-        static bool HasStopped(JobDescription job) => job.IsFinal || job.Status == JobStatus.Failed;
+        static bool HasStopped(JobDescription job) => job.IsFinal || job is { Status: JobStatus.Failed, NextRunAt: null };
     }
 
     /// <summary>Returns null if the job ends without a deadlock.</summary>

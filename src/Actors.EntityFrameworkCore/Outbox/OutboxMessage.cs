@@ -100,7 +100,7 @@ public class OutboxMessage
 
     internal bool IsJob => Type is MessageType.Job or MessageType.DroppableJob or MessageType.KeyedJob;
 
-    /// <summary>Whether its target merges it with equal messages. It never counts as a repeat, because each may need a run after it.</summary>
+    /// <summary>Whether its target merges it with equal messages. It is never a repeat, because each may need a run after it.</summary>
     internal bool IsMerged => Type == MessageType.KeyedJob;
 
     internal bool IsStart => IsJob || Type is MessageType.Start or MessageType.DroppableStart;

@@ -14,6 +14,7 @@ namespace Actors.Jobs;
 internal static class BulkJobEndpoints
 {
     private const int ActionsAtOnce = 16;
+    private const string HasNextRun = "Another run of its key follows, which may not match the filter. Cancel it alone to drop both.";
 
     internal static void MapBulkActions(this IEndpointRouteBuilder jobs)
     {
@@ -93,6 +94,7 @@ internal static class BulkJobEndpoints
         {
             var skip = rules.Check(job.Error?.Code, isInDoubt: false, waitsAfterRefusal: false);
             if (skip is not null) return new SkippedJobBody(job.Name, job.Id, Explain(skip.Value));
+            if (action.Verb == SagaVerb.Cancel && job.NextRunAt is not null) return new SkippedJobBody(job.Name, job.Id, HasNextRun);
             try
             {
                 var listed = action with { IfVersion = job.Version };

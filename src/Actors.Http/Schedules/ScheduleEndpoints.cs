@@ -58,7 +58,7 @@ internal static class ScheduleEndpoints
         Task<ScheduleReply.Done> WriteAsync(long? version)
         {
             // An operator who changes the time of a tenant's schedule has no way to name that tenant.
-            var schedule = body.Value.Read() with { KeepsContext = ActorsContext.Current.Count == 0 };
+            var schedule = body.Value.Read() with { KeepsContext = true };
             return actors.Schedules.PutIfAsync(name, schedule, absent.IsSet ? 0 : version, http.RequestAborted);
         }
 

@@ -19,6 +19,7 @@ internal static class JobServices
         services.TryAddSingleton<JobPuller>();
         services.AddHostedService(provider => provider.GetRequiredService<JobPuller>());
         services.TryAddSingleton<JobInputTypes>();
+        services.TryAddSingleton<KeyContexts>();
         services.TryAddSingleton<StartServices>();
         services.TryAddSingleton<JobSilos>();
         services.TryAddSingleton<IPlacementNeeds>(provider => provider.GetRequiredService<JobSilos>());

@@ -44,8 +44,8 @@ internal sealed partial class ScheduleGrain(
         var (caller, before) = (ActorsContext.Current, Cell.Image.State?.Context);
         var outcome = await Cell.ExecuteAsync(
             (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null, caller));
-        var losesValue = before?.Any(value => caller.GetValueOrDefault(value.Key) != value.Value) is true;
-        if (losesValue && !schedule.KeepsContext && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
+        var losesValue = before?.Any(value => Cell.Image.State?.Context.GetValueOrDefault(value.Key) != value.Value) is true;
+        if (losesValue && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
         Report(outcome);
         return await ReplyAsync(outcome);
     }

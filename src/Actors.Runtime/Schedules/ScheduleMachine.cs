@@ -18,6 +18,9 @@ internal static class ScheduleMachine
     private const int RunsMax = 20;
     private const int CatchUpMax = 100;
     private const int DetailLengthMax = 500;
+    private static readonly Refusal ContextTooLarge = ScheduleRules.Invalid(
+        "With the values of this call, the schedule's context would be too large. To remove values, delete the schedule and set it again.");
+
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(3650);
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
@@ -27,7 +30,7 @@ internal static class ScheduleMachine
     /// <param name="ifVersion">The version that it must have.</param>
     /// <param name="now">The current time.</param>
     /// <param name="sameTarget">A target that is known to be the new one in the form of another build.</param>
-    /// <param name="caller">The caller's context, which replaces the stored one.</param>
+    /// <param name="caller">The caller's context, which replaces the stored one unless the schedule keeps that.</param>
     internal static Decision<ScheduleState, ScheduleOutcome> Put(
         RecordImage<ScheduleState> image,
         Schedule schedule,
@@ -37,7 +40,7 @@ internal static class ScheduleMachine
         ActorsContext? caller = null)
     {
         var stored = image.State;
-        var context = (schedule.KeepsContext ? stored?.Context : caller) ?? ActorsContext.Empty;
+        if (Merge(schedule.KeepsContext ? stored?.Context : null, caller) is not { } context) return Refuse(ContextTooLarge);
         DateTimeOffset? registeredAt = schedule.IsRegistered ? stored?.RegisteredAt ?? now.Utc : null;
         schedule = schedule with { IsRegistered = false, KeepsContext = false };
         if (stored?.Schedule == schedule && stored.Context.Equals(context))
@@ -296,6 +299,20 @@ internal static class ScheduleMachine
 
     private static RecordEvent EventOf(string type, ScheduleRun run)
         => new(type, new ScheduleRunData(run.Id, run.DueAt, run.Missed, run.Code), IsDue: true);
+
+    /// <summary>Keeps the values that the caller lacks, so that an operator's edit keeps the tenant. Null if that is too large.</summary>
+    private static ActorsContext? Merge(ActorsContext? stored, ActorsContext? caller)
+    {
+        try
+        {
+            var kept = stored ?? ActorsContext.Empty;
+            return (caller ?? ActorsContext.Empty).Aggregate(kept, (all, entry) => all.With(entry.Key, entry.Value));
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
 }
 
 /// <summary>What a decision about a schedule has led to.</summary>

@@ -149,6 +149,22 @@ public sealed class JobExamples
     }
 
     [Fact]
+    public async Task A_paused_class_runs_its_jobs_when_it_is_resumed()
+    {
+        ConcurrentQueue<string> sent = [];
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<SendMail>().Services.AddSingleton(sent));
+        var actors = host.Client;
+
+        await actors.Jobs.PauseAsync("letter", "The mail server is down.");
+        var job = await actors.Jobs.EnqueueAsync(new Letter("ada@example.com", "Hello"));
+        await host.SettleAsync();
+        Assert.Empty(sent);
+        await actors.Jobs.ResumeAsync("letter");
+
+        Assert.Equal(JobStatus.Succeeded, (await job.WaitAsync().WaitAsync(Eventually.DefaultTimeout)).Status);
+    }
+
+    [Fact]
     public async Task An_observer_sees_the_progress()
     {
         await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<Exporter>());

@@ -185,22 +185,35 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     }
 
     [Fact]
-    public async Task Another_context_is_refused_while_a_run_waits_and_has_its_own_run_otherwise()
+    public async Task The_users_of_a_tenant_share_a_key_and_another_tenant_is_refused()
     {
-        using (ActorsContext.Set("tenant", "acme")) await KeepAsync("hang");
+        using var tenant = ActorsContext.Set("tenant", "acme");
+        using (ActorsContext.Set("user", "ada")) await KeepAsync("hang");
         var running = await node.Runs.UntilAsync(_key, 1);
-        using (ActorsContext.Set("tenant", "bolt")) await KeepAsync("of bolt");
+        using (ActorsContext.Set("user", "ada")) await KeepAsync("of ada");
+        using (ActorsContext.Set("user", "bob")) await ReplaceAsync("of bob");
 
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => ReplaceAsync("of nobody"));
+        using var other = ActorsContext.Set("tenant", "bolt");
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => ReplaceAsync("of bolt"));
         running.Ended.SetResult();
         await StopAsync(Job);
 
-        Assert.Contains("put the tenant into it", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(["acme", "bolt"], node.Runs.Of(_key).Select(run => run.Tenant));
+        Assert.Contains("Put the tenant into the key", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(["hang", "of bob"], Texts);
         var events = await node.Host.Client.Events.ReadAsync(new ReadFeed { Kind = "saga/sync", Prefix = _key, After = "" }, Cancel);
         Assert.Equal(
-            ["saga-started acme", "saga-completed acme", "saga-started bolt", "saga-completed bolt"],
-            events.Events.Select(one => $"{one.Type} {one.Context["tenant"]}"));
+            ["saga-started ada", "saga-completed ada", "saga-started bob", "saga-completed bob"],
+            events.Events.Select(one => $"{one.Type} {one.Context["user"]}"));
+    }
+
+    [Fact]
+    public async Task Contexts_without_a_tenant_share_a_key_with_a_warning()
+    {
+        using (ActorsContext.Set("company", "acme")) await KeepAsync("of acme", Hour);
+        using (ActorsContext.Set("company", "bolt")) await StopAsync(await ReplaceAsync("of bolt"));
+
+        Assert.Equal(["of bolt"], Texts);
+        Assert.Contains(node.Runs.Log.Entries, entry => entry.Text.Contains("in two contexts (company)", StringComparison.Ordinal));
     }
 
     [Fact]

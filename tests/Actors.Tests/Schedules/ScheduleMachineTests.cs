@@ -152,6 +152,9 @@ public sealed class ScheduleMachineTests
         Apply(ScheduleMachine.Put(_image, Hourly, null, At(0), caller: user));
         Assert.Equal((user, 5), (State.Context, State.Format));
 
+        Apply(ScheduleMachine.Put(_image, Hourly with { KeepsContext = true }, null, At(0), caller: ActorsContext.Empty.With("a", "b")));
+        Assert.Equal(user.With("a", "b"), State.Context);
+
         Apply(ScheduleMachine.Put(_image, Hourly, null, At(0)));
 
         Assert.Empty(ScheduleState.Facets(State).Tags);

@@ -10,9 +10,9 @@ public sealed class DoorMatrixTests
 
     /// <summary>
     /// Own records and are no pillars: locks belong to sessions, partition groups are a part of leaders, subscribers, which are .NET code, report to
-    /// subscriptions, grains publish to streams, and schedules and purges act on entities and sagas.
+    /// subscriptions, grains publish to streams, and schedules, purges and pauses act on entities and sagas.
     /// </summary>
-    private static readonly string[] Parts = ["Session", "Partition", "Subscription", "Stream", "Schedule", "Purge"];
+    private static readonly string[] Parts = ["Session", "Partition", "Subscription", "Stream", "Schedule", "Purge", "JobPause"];
 
     /// <summary>The pillars' nouns, by the grains that callers know and that own records: <c>ILockGrain</c> is a lock's.</summary>
     private static IEnumerable<string> Pillars => typeof(IRecordGrain).Assembly.GetTypes()

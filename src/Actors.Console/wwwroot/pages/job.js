@@ -47,6 +47,7 @@ export function Job({ name, id }) {
     Due: job.dueAt === job.enqueuedAt ? undefined : time(job.dueAt),
     'Failed attempts': job.attempts || undefined,
     'Next attempt': job.nextAttemptAt && html`<${NextAttempt} at=${job.nextAttemptAt} />`,
+    'Next run of the key': time(job.nextRunAt),
     [isFinal ? 'Ended' : 'Failed']: isFinal || job.status === 'failed' ? time(job.updatedAt) : undefined,
   };
   return html`

@@ -41,7 +41,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
         }
     }
 
-    /// <summary>No refusal is final. A job of another context, or a large one, is in the way only until it has run.</summary>
+    /// <summary>No refusal is final. A job of another tenant, or a large one, is in the way only until it has run.</summary>
     internal async Task<Failure?> EnqueueByKeyAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         var request = Messages.ReadJob(message).ToKeyed(NonceOf(message), RequestIdOf(message), DurableCommand.SendRetention);

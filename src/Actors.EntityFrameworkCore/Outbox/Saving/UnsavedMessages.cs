@@ -84,7 +84,7 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
         if (!_lastOfTargets.TryGetValue(job.Target, out var earlier) || !IsUnsaved(earlier)) return;
         if (earlier.Type != MessageType.CancelJob) return;
         throw new InvalidOperationException(
-            $"The context cancels the job '{job.Definition}/{job.Key}', so a new job with this id would never run. Give it another id, or a key.");
+            $"The context cancels the job '{job.Definition}/{job.Key}', so one with this id would never run. Use another id, or a key.");
     }
 
     private void Order(OutboxMessage message)

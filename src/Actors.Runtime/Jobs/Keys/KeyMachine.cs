@@ -20,15 +20,13 @@ internal static class KeyMachine
         if (job.Job is null || (job.Job.Key is null && !job.IsFinal())) return SagaDecisions.Refuse(context.Image, TakenById(job));
         if (job.IsFinal()) return Created(KeyRuns.Begin(context, job, run));
 
-        var key = job.Job.Key!;
-        if (!key.HasBegun) return MergeWithCurrent(context, job, run, replaces);
-        if (key.Next is not { } next) return Created(SetNext(context, job, run));
-        if (!next.Context.Equals(run.Context)) return SagaDecisions.Refuse(context.Image, OtherContext);
-        if (replaces) return SetNext(context, job, run);
+        if (!KeyContexts.HaveSameTenant(job.Context, run.Context)) return SagaDecisions.Refuse(context.Image, KeyContexts.OtherTenant);
 
-        // The run may have been executed in the lost time of a restore. With its old key, services would ignore it.
-        var isRestored = context.Image.IsVoid(next.Version);
-        return SetNext(context, job, isRestored ? next with { Nonce = run.Nonce, Version = run.Version } : next);
+        var key = job.Job.Key!;
+        var isWaiting = key is { HasBegun: false, Next: null } && !job.Phase().HasDriver();
+        if (isWaiting) return Merged(MergeWithCurrent(context, job, run, replaces), job.Context, run);
+        if (key.Next is not { } next) return Created(SetNext(context, job, run));
+        return Merged(MergeWithNext(context, job, run, replaces), next.Context, run);
     }
 
     /// <summary>
@@ -52,17 +50,24 @@ internal static class KeyMachine
     internal static SagaDecision Write(DecisionContext context, SagaState job)
         => SagaDecisions.Write(context.Image, job, SagaAction.None.Instance, DueChange.Keep);
 
-    private static Refusal OtherContext { get; } = new(
-        ActorsErrorCode.SagaInputDiffers,
-        "A job with this key waits in another context, so nothing was enqueued. If tenants share the key, put the tenant into it. "
-        + "If the callers mean the same job, leave out what differs, as in ActorsContext.Set(\"user\", null).");
-
     private static SagaDecision MergeWithCurrent(DecisionContext context, SagaState job, WaitingRun run, bool replaces)
     {
-        if (!job.Context.Equals(run.Context)) return SagaDecisions.Refuse(context.Image, OtherContext);
         if (replaces) return KeyRuns.Replace(context, job, run);
         return Write(context, job.Recovery is null ? job : context.NewVersion(job) with { Start = run.Nonce, Recovery = null });
     }
+
+    private static SagaDecision MergeWithNext(DecisionContext context, SagaState job, WaitingRun run, bool replaces)
+    {
+        if (replaces) return SetNext(context, job, run);
+
+        // The run may have been executed in the lost time of a restore. With its old key, services would ignore it.
+        var next = job.Job!.Key!.Next!;
+        var isRestored = context.Image.IsVoid(next.Version);
+        return SetNext(context, job, isRestored ? next with { Nonce = run.Nonce, Version = run.Version } : next);
+    }
+
+    private static SagaDecision Merged(SagaDecision decision, ActorsContext waiting, WaitingRun run)
+        => decision with { Reply = decision.Reply with { HasOtherContext = KeyContexts.MayHideTenants(waiting, run.Context) } };
 
     private static SagaDecision SetNext(DecisionContext context, SagaState job, WaitingRun run)
     {

@@ -22,11 +22,12 @@ internal static class KeyRuns
         return joined with { Reply = joined.Reply with { FormerRun = job } };
     }
 
-    /// <summary>Notes that the current run has begun, in the write that gives it its first driver, or fails it without one.</summary>
-    public static SagaDecision NoteBegin(SagaDecision decision)
+    /// <summary>Notes that the current run has begun, in the write after which its method may be called, or that fails it.</summary>
+    public static SagaDecision NoteBegin(DecisionContext context, SagaDecision decision)
     {
         if (decision.Next is not { Job.Key: { HasBegun: false } key } job) return decision;
-        var hasBegun = job.Phase().HasDriver() || job.Phase() == SagaPhase.Stuck;
+        var lacksLock = context.KnownPlan is { } plan && SagaHolds.FindMissing(job, plan, context.Image.Epoch) is not null;
+        var hasBegun = (job.Phase().HasDriver() && !lacksLock) || job.Phase() == SagaPhase.Stuck;
         return hasBegun ? decision.WithSaga(job.WithKey(key with { HasBegun = true })) : decision;
     }
 
@@ -52,7 +53,7 @@ internal static class KeyRuns
         return KeyMachine.Write(context, job with { Status = SagaStatus.Paused, RetryAt = null });
     }
 
-    /// <summary>A run that has failed keeps its retries, and stays failed, only until the next run is due.</summary>
+    /// <summary>A run that has failed keeps its retries, and stays failed, only as long as they come before the next run.</summary>
     private static bool HasTurn(SagaState job, WaitingRun next, DateTimeOffset now) => job.Phase() switch
     {
         SagaPhase.Ended => true,
@@ -100,6 +101,15 @@ internal static class KeyRuns
             Version = context.Image.VersionAfter(),
             Job = new JobState { Key = key },
         };
-        return job.AddHistory(now, "start", "accepted", detail: remark, by: run.By);
+        return KeepFailures(former, job).AddHistory(now, "start", "accepted", detail: remark, by: run.By);
+    }
+
+    /// <summary>Otherwise a key that is enqueued often would never run out of attempts, and nobody would hear that it fails.</summary>
+    private static SagaState KeepFailures(SagaState former, SagaState job)
+    {
+        if (former.IsFinal()) return job;
+        job = job with { Job = job.Job! with { FailedAttempts = former.Job!.FailedAttempts, StackTrace = former.Job.StackTrace } };
+        if (former.Phase() == SagaPhase.Stuck || former.Attempts == 0) return job;
+        return job with { Attempts = former.Attempts, LastError = former.LastError };
     }
 }

@@ -87,8 +87,11 @@ internal static class QueueMachine
         // This build has the class and cannot read the input. It would pull the job again at once.
         if (job.Phase() == SagaPhase.AwaitingBuild && route.HasClass) return now + context.Options.WaitPeriod;
 
-        // A job that was interrupted or put back keeps its place.
-        DateTimeOffset?[] times = [job.DueAt ?? job.StartedAt, context.Saga?.Job?.Place?.At, now];
+        // A job that was interrupted or put back keeps its place. One that an operator retries has only waited since then.
+        var before = context.Saga;
+        var isRetried = before is not null && before.LastAction != job.LastAction;
+        var hasPlace = before is { Job.Place: not null, RetryAt: null };
+        DateTimeOffset?[] times = [isRetried || hasPlace ? null : job.DueAt ?? job.StartedAt, before?.Job?.Place?.At, now];
         return times.Min()!.Value;
     }
 

@@ -233,12 +233,16 @@ internal sealed class RoundRunner(
     {
         try
         {
-            return await committer.CommitAsync(context => decide(context with { KnownPlan = call.Blueprint.Plan }));
+            return await committer.CommitAsync(context => DecideForRun(context with { KnownPlan = call.Blueprint.Plan }));
         }
         catch (RecordTooLargeException exception)
         {
             return await committer.CommitAsync(context => SagaMachine.StopTooLarge(context, call.Step.Name, exception.Message));
         }
+
+        // An operator can end the run of a key while its method goes on. That method's outcome says nothing about the next run.
+        SagaDecision DecideForRun(DecisionContext context)
+            => context.Saga?.Job?.Key?.Run == call.State.Job?.Key?.Run ? decide(context) : context.Ignore();
     }
 
     /// <summary>An attempt with its outcome and its span. The span stays open until the outcome is stored.</summary>

@@ -42,7 +42,7 @@ internal sealed class SagaCommitter(
         try
         {
             reply = await cell.ExecuteAsync(DecideOn, request);
-            if (reply.HasWritten) Turn?.OnWritten(before, reply.Image.State);
+            if (reply.HasWritten) Turn?.OnWritten(before, reply.FormerRun ?? reply.Image.State);
         }
         finally
         {
@@ -54,7 +54,7 @@ internal sealed class SagaCommitter(
             log.AttemptFailed(plan, failed, reply.Image.State);
         }
 
-        if (reply.FormerRun is { } former) ReportNextRun(former);
+        if (reply.FormerRun is { } former) ReportNextRun(before!, former);
         return reply;
 
         SagaDecision DecideOn(RecordImage<SagaState> image, Moment now)
@@ -106,11 +106,12 @@ internal sealed class SagaCommitter(
     }
 
     /// <summary>Counts and logs the run of a key that another has followed. No driver sees how it has stopped.</summary>
-    private void ReportNextRun(SagaState former)
+    private void ReportNextRun(SagaState before, SagaState former)
     {
         SagaInstruments.Started(former.Definition);
-        if (former.IsFinal()) SagaInstruments.Stopped(former.Definition, former.Status);
-        else log.Superseded(former);
+        var hasStoppedNow = former.Status != before.Status && !former.Phase().ContinuesByItself();
+        if (hasStoppedNow) SagaInstruments.Stopped(former.Definition, former.Status);
+        if (!former.IsFinal()) log.Superseded(former);
     }
 
     /// <summary>Notices a restore, makes the decision, queues a job, runs the local steps that follow, and adds fingerprints.</summary>
@@ -126,7 +127,7 @@ internal sealed class SagaCommitter(
 
         decision = decision with { Reply = decision.Reply with { HasWritten = true } };
         decision = KeyRuns.Advance(context, decision);
-        decision = KeyRuns.NoteBegin(Turn?.Complete(context, decision) ?? decision);
+        decision = KeyRuns.NoteBegin(context, Turn?.Complete(context, decision) ?? decision);
         if (decision.Next is not { } next || registry.BlueprintOf(next) is not { } blueprint) return WithContext(decision);
 
         decision = WithContext(LocalSteps.AddTo(key.Key, blueprint, context, decision));

@@ -145,7 +145,9 @@ internal sealed class SagaGrain(
         RequestContext.Remove(IPlacementDirector.PlacementHintKey);
         if (puller is not null && !puller.Equals(local.SiloAddress))
         {
-            if (Committer.Saga?.Job?.Place is not null) MoveTo(puller);
+            // The method of a key's former run can still be running here.
+            var isFree = !HasKey || !IsDriving;
+            if (Committer.Saga?.Job?.Place is not null && isFree) MoveTo(puller);
             else await Committer.ConfirmAsync();
             return;
         }

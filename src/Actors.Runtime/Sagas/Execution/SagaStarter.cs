@@ -9,7 +9,12 @@ namespace Actors.Sagas;
 
 /// <summary>The services with which the sagas of a silo are started.</summary>
 internal sealed record StartServices(
-    SagaRegistry Registry, SagaCatalog Catalog, JobSilos JobSilos, JobInputTypes InputTypes, IOptions<SagaOptions> Options);
+    SagaRegistry Registry,
+    SagaCatalog Catalog,
+    JobSilos JobSilos,
+    JobInputTypes InputTypes,
+    KeyContexts KeyContexts,
+    IOptions<SagaOptions> Options);
 
 /// <summary>Finds the definition for a start, and commits the start. It runs on the scheduler of the saga's grain.</summary>
 /// <param name="key">The saga's key.</param>
@@ -65,6 +70,7 @@ internal sealed class SagaStarter(
         start = start with { Origin = start.Origin with { DerivedNonce = null } };
         var reply = await KeyReceipts.ExecuteOnceAsync(committer, request, Decide);
         if (reply.Refusal is { } refusal) return new KeyedJobReply { Refusal = refusal };
+        if (reply.HasOtherContext) silo.KeyContexts.WarnOfMerge(Definition, key.Key);
 
         // Without a run that follows, the job of this reply is the one that the enqueue has created.
         if (reply is { HasWritten: true, Created: true, FormerRun: null, Image.State: { Job.Key.Next: null } created })

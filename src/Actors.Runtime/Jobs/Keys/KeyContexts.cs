@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.Jobs;
+
+/// <summary>
+/// Lets the users of one tenant share a key, and keeps tenants from sharing one. A tenant is a value of the context whose name has
+/// "tenant" in it.
+/// </summary>
+internal sealed partial class KeyContexts(ILogger<KeyContexts> logger)
+{
+    private readonly ConcurrentDictionary<string, bool> _warned = [];
+
+    internal static Refusal OtherTenant { get; } = new(
+        ActorsErrorCode.SagaInputDiffers,
+        "The job with this key has another tenant in its context, so nothing was enqueued. Put the tenant into the key. "
+        + "If the tenants mean the same job, enqueue it inside ActorsContext.Leave().");
+
+    internal static bool HaveSameTenant(ActorsContext one, ActorsContext other) => TenantOf(one).SequenceEqual(TenantOf(other));
+
+    /// <summary>Whether two contexts differ, and name no tenant. One of their values could still be a tenant.</summary>
+    internal static bool MayHideTenants(ActorsContext one, ActorsContext other) => !one.Equals(other) && !TenantOf(one).Any();
+
+    /// <summary>Warns once for each class, because users who share a key are ordinary.</summary>
+    internal void WarnOfMerge(string name, string key)
+    {
+        if (_warned.TryAdd(name, true)) LogMerged(name, key, string.Join(", ", ActorsContext.Current.Keys));
+    }
+
+    private static IEnumerable<KeyValuePair<string, string>> TenantOf(ActorsContext context)
+        => context.Where(value => value.Key.Contains("tenant", StringComparison.OrdinalIgnoreCase));
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Job '{Job}/{JobId}' was enqueued in two contexts ({Names}), and runs once, in one of them. If they are two tenants, "
+            + "one has lost its job: put the tenant into the key, or name that value 'tenant'. This is logged once for each class.")]
+    private partial void LogMerged(string job, string jobId, string names);
+}
