@@ -117,7 +117,7 @@ internal static class Catalog
         JobVerbs.Noun,
         new(
             "schedule", "Schedules: start a saga or send a command at fixed times.", [new("NAME", "name", "/schedules?prefix=")],
-            "name status cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status error=runs.0.code meaning",
+            "name status cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status error=runs.0.code orphaned meaning",
             new("list", "Lists schedules.", "GET /schedules", Prefix, Tag) { Items = "items" },
             new("get", "Shows a schedule with its next and last runs.", "GET /schedules/{NAME}"),
             new("runs", "Lists the last runs, newest first.", "GET /schedules/{NAME}")

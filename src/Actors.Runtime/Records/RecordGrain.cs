@@ -113,7 +113,9 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private protected void Leave()
     {
         _isLeaving = true;
-        DeactivateOnIdle();
+
+        // Background work can meet a conflict after the activation's end. Orleans would throw, and that commit would never get its answer.
+        if (!IsDeactivating) DeactivateOnIdle();
         _cell?.Signal.Raise();
     }
 

@@ -117,7 +117,7 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     public async Task A_job_keeps_its_retries_and_stays_failed_until_the_next_run_is_due()
     {
         await UntilAsync(await KeepAsync("throw"), job => job.Status == JobStatus.Retrying);
-        await ReplaceAsync("tomorrow", 24 * Hour);
+        await KeepAsync("tomorrow", 24 * Hour);
 
         for (var retry = 0; retry < 2; retry++) await AdvanceAsync(Hour);
         Assert.Equal(JobStatus.Failed, (await Job.DescribeAsync(Cancel)).Status);
@@ -125,6 +125,21 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
 
         Assert.Equal(JobStatus.Succeeded, (await UntilAsync(Job, job => job.IsFinal)).Status);
         Assert.Equal(["throw", "throw", "throw", "tomorrow"], Texts);
+    }
+
+    [Theory]
+    [InlineData("throw")]
+    [InlineData("postpone")]
+    public async Task A_replacement_moves_a_job_that_waits_for_another_attempt(string text)
+    {
+        await UntilAsync(await KeepAsync(text), job => job.NextAttemptAt is not null);
+        await ReplaceAsync("moved", 48 * Hour);
+
+        await AdvanceAsync(30 * Hour);
+        Assert.Equal([text], Texts);
+        await AdvanceAsync(18 * Hour);
+
+        Assert.Equal([text, "moved"], Texts);
     }
 
     [Fact]

@@ -25,6 +25,7 @@ internal static class KeyMachine
         var key = job.Job.Key!;
         var isWaiting = key is { HasBegun: false, Next: null } && !job.Phase().HasDriver();
         if (isWaiting) return Merged(MergeWithCurrent(context, job, run, replaces), job.Context, run);
+        if (replaces && KeyRuns.WaitsForRetry(job)) return Merged(KeyRuns.ReplaceRetry(context, job, run), job.Context, run);
         if (key.Next is not { } next) return Created(SetNext(context, job, run));
         return Merged(MergeWithNext(context, job, run, replaces), next.Context, run);
     }

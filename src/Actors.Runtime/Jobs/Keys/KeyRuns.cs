@@ -53,21 +53,29 @@ internal static class KeyRuns
         return KeyMachine.Write(context, job with { Status = SagaStatus.Paused, RetryAt = null });
     }
 
+    /// <summary>Replaces a run that waits for another attempt, and the one that follows it.</summary>
+    public static SagaDecision ReplaceRetry(DecisionContext context, SagaState former, WaitingRun run)
+    {
+        var begun = Begin(context, former, run);
+        return begun with { Reply = begun.Reply with { FormerRun = former, Created = former.Job!.Key!.Next is null } };
+    }
+
+    /// <summary>Whether a run waits for another attempt. The method of one that is held back can still run on a silo that stops.</summary>
+    public static bool WaitsForRetry(SagaState job)
+    {
+        if (job.Phase() != SagaPhase.Delayed || job.AwaitsNotice()) return false;
+        if (job.LastError!.Code == SagaErrorCodes.HeldBack) return false;
+        return job.Attempts > 0 || job.LastError.Code == JobPlan.PostponedCode;
+    }
+
     /// <summary>A run that has failed keeps its retries, and stays failed, only as long as they come before the next run.</summary>
     private static bool HasTurn(SagaState job, WaitingRun next, DateTimeOffset now) => job.Phase() switch
     {
         SagaPhase.Ended => true,
         SagaPhase.Stuck => next.DueAt <= now,
-        SagaPhase.Delayed when WaitsForRetry(job) => next.DueAt <= now || next.DueAt <= job.RetryAt,
+        _ when WaitsForRetry(job) => next.DueAt <= now || next.DueAt <= job.RetryAt,
         _ => false,
     };
-
-    /// <summary>A job that is held back can be one whose method still runs on a silo that stops.</summary>
-    private static bool WaitsForRetry(SagaState job)
-    {
-        if (job.LastError!.Code == SagaErrorCodes.HeldBack || job.AwaitsNotice()) return false;
-        return job.Attempts > 0 || job.LastError.Code == JobPlan.PostponedCode;
-    }
 
     private static SagaDecision Write(DecisionContext context, SagaState job, string? eventType)
         => SagaDecisions.Write(context.Image, job, SagaAction.None.Instance, DueChange.In(TimeSpan.Zero), eventType);
