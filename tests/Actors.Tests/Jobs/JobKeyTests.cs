@@ -337,7 +337,7 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
             () => node.Jobs.EnqueueAsync(new OtherModule.Sync("other"), cancellationToken: Cancel),
             () => node.Jobs.EnqueueAsync(new OtherModule.Sync("other"), new() { Key = _key, Replace = true }, Cancel),
             () => node.Host.Client.Entities.Get<Desk>(_key).ExecuteAsync(new AskForOtherSync(), cancellationToken: Cancel),
-            () => node.Host.Client.Schedules.PutAsync(_key, OtherSchedule, cancellationToken: Cancel),
+            () => node.Host.Client.Schedules.PutAsync("other", OtherSchedule, cancellationToken: Cancel),
         ];
 
         foreach (var way in ways)
