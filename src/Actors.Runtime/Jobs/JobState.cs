@@ -65,6 +65,7 @@ internal static class JobStates
         SagaStatus.Compensated or SagaStatus.Terminated => JobStatus.Cancelled,
         SagaStatus.Stuck => JobStatus.Failed,
         SagaStatus.Paused or SagaStatus.Waiting => JobStatus.Scheduled,
+        _ when job.Job?.Key is { HasBegun: false } && !job.Phase().HasDriver() => JobStatus.Scheduled,
         _ when job.Attempts > 0 => JobStatus.Retrying,
         _ when job.Phase().HasDriver() && !IsHeldBack(job) => JobStatus.Running,
         _ => JobStatus.Scheduled,

@@ -71,6 +71,39 @@ public sealed class KeyFailureTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_run_with_other_tags_is_scheduled_and_has_none_of_the_former_errors()
+    {
+        var job = await Jobs.EnqueueAsync(new Sync("throw"), new() { Key = Key, Tags = ["customer:ada"] }, Cancel);
+        await UntilAsync(job, found => found.Status == JobStatus.Retrying);
+
+        await EnqueueAsync(new Sync("later"), Hour);
+
+        var next = await job.DescribeAsync(Cancel);
+        Assert.Equal((JobStatus.Scheduled, 1, null, null), (next.Status, next.Attempts, next.Error, next.StackTrace));
+        Assert.Empty(next.FailedAttempts);
+    }
+
+    [Fact]
+    public async Task A_caller_without_a_tenant_runs_the_key_of_a_tenant_again()
+    {
+        using (ActorsContext.Set("tenant", "acme")) await StopAsync(await EnqueueAsync(new Sync("fail")));
+
+        Assert.Equal(JobStatus.Succeeded, (await StopAsync(await EnqueueAsync(new Sync("mended")))).Status);
+    }
+
+    [Fact]
+    public async Task Two_tenants_do_not_share_the_run_that_follows_one_without_a_tenant()
+    {
+        await StopAsync(await EnqueueAsync(new Sync("fail")));
+        using (ActorsContext.Set("tenant", "acme")) await EnqueueAsync(new Sync("of acme"), Hour);
+        using var other = ActorsContext.Set("tenant", "bolt");
+
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => EnqueueAsync(new Sync("of bolt")));
+
+        Assert.Equal(ActorsErrorCode.SagaInputDiffers, refused.Code);
+    }
+
+    [Fact]
     public async Task The_rate_counts_a_run_that_another_follows()
     {
         await EnqueueAsync(new Sync("hang"));
@@ -98,19 +131,19 @@ public sealed class KeyFailureTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_job_in_the_line_of_its_lock_can_still_be_replaced()
+    public async Task A_replacement_leaves_a_job_its_place_in_the_line_of_its_lock()
     {
         var request = new AcquireLock { RequestId = "other", Owner = "other", Ttl = Hour };
         var lease = await _host.Client.Locks.AcquireLeaseAsync("lock", request, TimeSpan.Zero, Cancel);
         var job = await EnqueueAsync(new HeldSync("old", "lock"));
         await Eventually.HoldsAsync(async () => IsInLine(await job.Saga.DescribeAsync(Cancel)), "the job is in the line");
 
-        var replaced = await EnqueueAsync(new HeldSync("new", "lock"));
+        await EnqueueAsync(new HeldSync("new", "lock"));
+        Assert.True(IsInLine(await job.Saga.DescribeAsync(Cancel)));
         await _host.Client.Locks.ReleaseLeaseAsync("lock", lease.LeaseId, Cancel);
         await StopAsync(job);
 
-        Assert.False(replaced.IsCreated);
-        Assert.Equal(["new"], _runs.TextsOf(Key));
+        Assert.Equal(["old", "new"], _runs.TextsOf(Key));
 
         static bool IsInLine(SagaDescription job) => job is { Locks: [_], WaitsFor: SagaWaitReason.Lock };
     }

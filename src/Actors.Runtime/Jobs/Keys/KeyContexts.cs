@@ -16,16 +16,19 @@ internal sealed partial class KeyContexts(ILogger<KeyContexts> logger)
         "The job with this key has another tenant in its context, so nothing was enqueued. Put the tenant into the key. "
         + "If the tenants mean the same job, enqueue it inside ActorsContext.Leave().");
 
-    internal static bool HaveSameTenant(ActorsContext one, ActorsContext other) => TenantOf(one).SequenceEqual(TenantOf(other));
+    internal static bool AreOfTwoTenants(ActorsContext one, ActorsContext other)
+        => HaveTenants(one, other) && !TenantOf(one).SequenceEqual(TenantOf(other));
 
-    /// <summary>Whether two contexts differ, and name no tenant. One of their values could still be a tenant.</summary>
-    internal static bool MayHideTenants(ActorsContext one, ActorsContext other) => !one.Equals(other) && !TenantOf(one).Any();
+    /// <summary>Whether two contexts differ, and do not both name their tenant. Another of their values could be one.</summary>
+    internal static bool MayHideTenants(ActorsContext one, ActorsContext other) => !one.Equals(other) && !HaveTenants(one, other);
 
     /// <summary>Warns once for each class, because users who share a key are ordinary.</summary>
     internal void WarnOfMerge(string name, string key)
     {
         if (_warned.TryAdd(name, true)) LogMerged(name, key, string.Join(", ", ActorsContext.Current.Keys));
     }
+
+    private static bool HaveTenants(ActorsContext one, ActorsContext other) => TenantOf(one).Any() && TenantOf(other).Any();
 
     private static IEnumerable<KeyValuePair<string, string>> TenantOf(ActorsContext context)
         => context.Where(value => value.Key.Contains("tenant", StringComparison.OrdinalIgnoreCase));

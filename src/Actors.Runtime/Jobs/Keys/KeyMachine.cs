@@ -20,11 +20,12 @@ internal static class KeyMachine
         if (job.Job is null || (job.Job.Key is null && !job.IsFinal())) return SagaDecisions.Refuse(context.Image, TakenById(job));
         if (job.IsFinal()) return Created(KeyRuns.Begin(context, job, run));
 
-        if (!KeyContexts.HaveSameTenant(job.Context, run.Context)) return SagaDecisions.Refuse(context.Image, KeyContexts.OtherTenant);
-
         var key = job.Job.Key!;
-        var isWaiting = key is { HasBegun: false, Next: null } && !job.Phase().HasDriver();
-        if (isWaiting) return Merged(MergeWithCurrent(context, job, run, replaces), job.Context, run);
+        ActorsContext[] unfinished = [job.Context, key.Next?.Context ?? ActorsContext.Empty];
+        var hasOtherTenant = unfinished.Any(other => KeyContexts.AreOfTwoTenants(other, run.Context));
+        if (hasOtherTenant) return SagaDecisions.Refuse(context.Image, KeyContexts.OtherTenant);
+
+        if (!key.HasBegun) return Merged(MergeWithCurrent(context, job, run, replaces), job.Context, run);
         if (replaces && KeyRuns.WaitsForRetry(job)) return Merged(KeyRuns.ReplaceRetry(context, job, run), job.Context, run);
         if (key.Next is not { } next) return Created(SetNext(context, job, run));
         return Merged(MergeWithNext(context, job, run, replaces), next.Context, run);

@@ -22,12 +22,12 @@ internal static class KeyRuns
         return joined with { Reply = joined.Reply with { FormerRun = job } };
     }
 
-    /// <summary>Notes that the current run has begun, in the write after which its method may be called, or that fails it.</summary>
-    public static SagaDecision NoteBegin(DecisionContext context, SagaDecision decision)
+    /// <summary>Notes that the current run has begun, in the write that gives it its first driver, or fails it without one.</summary>
+    /// <remarks>That includes a run that then waits in the line of its lock. Each replacement would send it to the end.</remarks>
+    public static SagaDecision NoteBegin(SagaDecision decision)
     {
         if (decision.Next is not { Job.Key: { HasBegun: false } key } job) return decision;
-        var lacksLock = context.KnownPlan is { } plan && SagaHolds.FindMissing(job, plan, context.Image.Epoch) is not null;
-        var hasBegun = (job.Phase().HasDriver() && !lacksLock) || job.Phase() == SagaPhase.Stuck;
+        var hasBegun = job.Phase().HasDriver() || job.Phase() == SagaPhase.Stuck;
         return hasBegun ? decision.WithSaga(job.WithKey(key with { HasBegun = true })) : decision;
     }
 
@@ -116,8 +116,10 @@ internal static class KeyRuns
     private static SagaState KeepFailures(SagaState former, SagaState job)
     {
         if (former.IsFinal()) return job;
-        job = job with { Job = job.Job! with { FailedAttempts = former.Job!.FailedAttempts, StackTrace = former.Job.StackTrace } };
-        if (former.Phase() == SagaPhase.Stuck || former.Attempts == 0) return job;
-        return job with { Attempts = former.Attempts, LastError = former.LastError };
+        job = job with { Attempts = former.Phase() == SagaPhase.Stuck ? 0 : former.Attempts };
+
+        // Errors can quote the former input, and a purge by one of its tags would no longer find them.
+        if (former.Tags.Except(job.Tags).Any()) return job;
+        return job with { Job = job.Job! with { FailedAttempts = former.Job!.FailedAttempts, StackTrace = former.Job.StackTrace } };
     }
 }

@@ -13,7 +13,7 @@ internal sealed record KeyState
     /// <summary>When the current run was enqueued. The row keeps the start time of its first run, by which lists are ordered.</summary>
     public required DateTimeOffset EnqueuedAt { get; init; }
 
-    /// <summary>Whether the current run's method may have been called. It may have read its data, so it serves no later enqueue.</summary>
+    /// <summary>Whether the current run has ever had a driver. It may have read its data, so it serves no later enqueue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasBegun { get; init; }
 

@@ -242,7 +242,10 @@ internal sealed class RoundRunner(
 
         // An operator can end the run of a key while its method goes on. That method's outcome says nothing about the next run.
         SagaDecision DecideForRun(DecisionContext context)
-            => context.Saga?.Job?.Key?.Run == call.State.Job?.Key?.Run ? decide(context) : context.Ignore();
+        {
+            var isOtherRun = context.Saga is { Job.Key: not null } job && job.Start != call.State.Start;
+            return isOtherRun ? context.Ignore() : decide(context);
+        }
     }
 
     /// <summary>An attempt with its outcome and its span. The span stays open until the outcome is stored.</summary>

@@ -127,7 +127,7 @@ internal sealed class SagaCommitter(
 
         decision = decision with { Reply = decision.Reply with { HasWritten = true } };
         decision = KeyRuns.Advance(context, decision);
-        decision = KeyRuns.NoteBegin(context, Turn?.Complete(context, decision) ?? decision);
+        decision = KeyRuns.NoteBegin(Turn?.Complete(context, decision) ?? decision);
         if (decision.Next is not { } next || registry.BlueprintOf(next) is not { } blueprint) return WithContext(decision);
 
         decision = WithContext(LocalSteps.AddTo(key.Key, blueprint, context, decision));
