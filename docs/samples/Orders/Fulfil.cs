@@ -10,9 +10,8 @@ public sealed class Fulfil : SagaDefinition<FulfilInput>
 
     protected override void Build(SagaBuilder<FulfilInput> saga) => saga
         .WaitFor(Paid, TimeSpan.FromDays(1))
-        .Pivot("ship", step => step
-            .Do<OrdersDb>((db, x, cancel) => db.ExecuteOnceAsync(x.Invocation, () => db.ShipAsync(x.Id), cancel))
-            .KeyLifetime(TimeSpan.FromDays(89)));
+        .Pivot("ship", step => step.KeyLifetime(TimeSpan.FromDays(89))
+            .Do<OrdersDb>((db, x, cancel) => db.ExecuteOnceAsync(x.Invocation, () => db.ShipAsync(x.Id), cancel)));
 }
 
 public sealed record FulfilInput(string Sku) : ISagaInput<Fulfil>;

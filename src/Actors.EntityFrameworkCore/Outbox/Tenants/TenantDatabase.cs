@@ -94,6 +94,32 @@ internal sealed class TenantDatabase(
 
     protected override async Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
     {
+        var isUsed = false;
+        try
+        {
+            return await EnterAsync(NoteUseAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception) when (!isUsed && Tenants.Count > 1 && !cancellationToken.IsCancellationRequested)
+        {
+            // Another tenant's save can be waiting for this. A fault that is not the first tenant's own is thrown again.
+            return await EnterAsync(use, cancellationToken).ConfigureAwait(false);
+        }
+
+        Task<T> NoteUseAsync(DbContext context)
+        {
+            isUsed = true;
+            return use(context);
+        }
+    }
+
+    protected override Task<T> ConnectAsync<T>(DbContext context, Func<DbConnection, Task<T>> use, CancellationToken cancellationToken)
+    {
+        if (IsActive) return base.ConnectAsync(context, use, cancellationToken);
+        return _unpooled.UseAsync(context, use, () => base.ConnectAsync(context, use, cancellationToken), cancellationToken);
+    }
+
+    private async Task<T> EnterAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
+    {
         var tenants = Tenants;
         if (tenants.IsEmpty) throw new InvalidOperationException("No listed tenant has this database any more.");
 
@@ -118,12 +144,6 @@ internal sealed class TenantDatabase(
             directory.Relocate(tenant);
             throw new InvalidOperationException($"The tenant '{tenant}' has moved to another database, to which the outbox follows it.");
         }
-    }
-
-    protected override Task<T> ConnectAsync<T>(DbContext context, Func<DbConnection, Task<T>> use, CancellationToken cancellationToken)
-    {
-        if (IsActive) return base.ConnectAsync(context, use, cancellationToken);
-        return _unpooled.UseAsync(context, use, () => base.ConnectAsync(context, use, cancellationToken), cancellationToken);
     }
 
     private TimeSpan RestAfter(OutboxCensus? census)
