@@ -172,6 +172,12 @@ public sealed class UnitTestJobTests : IDisposable
         return database == "private" ? options.UseSqlite(_connection) : options.UseSqlite(_connection.ConnectionString);
     }
 
+    /// <summary>A type of its own, so that the outboxes of the tests beside these are not asked about it.</summary>
+    private sealed class Books(DbContextOptions options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActors();
+    }
+
     [Job("memo")]
     private sealed record OtherMemo(string Text);
 

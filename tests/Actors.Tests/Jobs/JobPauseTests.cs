@@ -47,6 +47,7 @@ public sealed class JobPauseTests : IAsyncDisposable
         await EnqueueAsync("restarted");
         await Jobs.EnqueueAsync(new Reset(), new() { Id = "other" }, Cancel);
         await _host.AdvanceAsync(TimeSpan.FromMinutes(6));
+        await _errands.UntilBegunAsync("other");
 
         Assert.Equal(["running", "other"], _errands.Begun);
 

@@ -14,5 +14,18 @@ internal static class RunningOutboxes
 
     /// <summary>Returns the newest outbox that delivers from the database of a context, or null.</summary>
     internal static DbContextOutbox? Find(DbContext context)
-        => s_all.FindLast(outbox => outbox.ContextType.IsInstanceOfType(context) && outbox.Shards.Serves(context, isOwn: false));
+        => s_all.FindLast(outbox => outbox.ContextType.IsInstanceOfType(context) && Serves(outbox, context));
+
+    private static bool Serves(DbContextOutbox outbox, DbContext context)
+    {
+        try
+        {
+            return outbox.Shards.Serves(context, isOwn: false);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The host of another test has just ended, so it delivers nothing.
+            return false;
+        }
+    }
 }

@@ -180,9 +180,10 @@ public sealed class JobTests(JobHost host)
         var job = await host.EnqueueAsync(new Hasty(), (_, _, _) => finish.Task);
         await Eventually.HoldsAsync(() => host.Script.CallsOf(job.Id).Length == 1);
 
-        var overrunning = UntilAsync(job, now => now.Error is not null);
-        await Eventually.StepAsync(() => overrunning.IsCompleted, () => host.Host.AdvanceAsync(TimeSpan.FromMinutes(1)));
-        var shown = await overrunning;
+        // No read is under way while the clock jumps, or it would time out.
+        await Eventually.StepAsync(
+            async () => (await job.DescribeAsync(Cancel)).Error is not null, () => host.Host.AdvanceAsync(TimeSpan.FromMinutes(1)));
+        var shown = await job.DescribeAsync(Cancel);
         finish.SetResult();
         await StopAsync(job);
 
