@@ -91,7 +91,9 @@ internal static class QueueMachine
         var before = context.Saga;
         var isRetried = before is not null && before.LastAction != job.LastAction;
         var hasPlace = before is { Job.Place: not null, RetryAt: null };
-        DateTimeOffset?[] times = [isRetried || hasPlace ? null : job.DueAt ?? job.StartedAt, before?.Job?.Place?.At, now];
+        var firstDue = job.DueAt ?? job.StartedAt;
+        var since = isRetried || hasPlace ? now : firstDue;
+        DateTimeOffset?[] times = [since, before?.Job?.Place?.At, now];
         return times.Min()!.Value;
     }
 
