@@ -7,14 +7,14 @@ using Orders;
 
 namespace Actors.Manual.Tests.Samples;
 
-/// <summary>Runs the application of docs/your-application.md.</summary>
+/// <summary>Runs the application of docs/outbox.md.</summary>
 [SecondTier, Collection(LongestFirst.Mark + nameof(OrdersTests))]
 public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<OrdersTests.Postgres>
 {
     [Fact]
     public void The_page_starts_a_saga_with_at_most_15_lines()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "your-application.md"));
+        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "outbox.md"));
         var blocks = page.Split("\n## ")[1].Split("```csharp").Skip(1).Select(block => block.Split("```")[0]);
         string[] applications = ["", "// ...", "db.Orders.Add(order);", "await db.SaveChangesAsync();"];
 

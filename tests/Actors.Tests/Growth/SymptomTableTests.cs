@@ -12,7 +12,7 @@ using Npgsql;
 
 namespace Actors.Tests.Growth;
 
-/// <summary>One store gets each symptom of the table in docs/growth.md, and the command of that row as it is written.</summary>
+/// <summary>One store gets each symptom of the table in docs/scaling.md, and the command of that row as it is written.</summary>
 [SecondTier]
 public sealed class SymptomTableTests(SharedPostgres postgres) : IDisposable
 {
@@ -28,7 +28,7 @@ public sealed class SymptomTableTests(SharedPostgres postgres) : IDisposable
 
     private readonly List<string[]> _rows =
     [
-        .. File.ReadLines(Path.Combine(Repository.Root, "docs/growth.md"))
+        .. File.ReadLines(Path.Combine(Repository.Root, "docs/scaling.md"))
             .SkipWhile(line => !line.StartsWith("| symptom |", StringComparison.Ordinal))
             .Skip(2)
             .TakeWhile(line => line.StartsWith('|'))

@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Model.Builds;
 
-/// <summary>The same application with every change that docs/changing-types.md allows, and one more index.</summary>
+/// <summary>The same application with every change that docs/deploy-changes.md allows, and one more index.</summary>
 internal sealed class SecondBuild : Build
 {
     internal enum Tier
