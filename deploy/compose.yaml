@@ -48,14 +48,14 @@ x-member: &member
 
 x-silo: &silo
   <<: *node
-  image: actors-silo:0.7.0
+  image: actors-silo:0.8.0
   # Only silo-1 builds the image, because concurrent builds of one tag can fail.
   pull_policy: never
   healthcheck: {test: [CMD, ./Actors.Silo, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
 
 x-front: &front
   <<: *node
-  image: actors-client:0.7.0
+  image: actors-client:0.8.0
   # Only front-1 builds the image, because concurrent builds of one tag can fail.
   pull_policy: never
   healthcheck: {test: [CMD, ./Actors.Web, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
