@@ -29,7 +29,6 @@ x-node: &node
 x-member: &member
   Actors__Clustering__Provider: Redis
   Actors__ClusterId: actors
-  Actors__Defaults: "0.6"
   Actors__Logging__Format: Json
   Actors__Http__Urls: http://0.0.0.0:7400
   # The API has no authentication. The network below is internal, and nginx only listens on loopback. Before you open it, put a proxy

@@ -5,7 +5,6 @@ metadata:
 data:
   Actors__Clustering__Provider: Redis
   Actors__ClusterId: actors
-  Actors__Defaults: "0.6"
   Actors__Logging__Format: Json
   # IPv6 and IPv4, or only IPv4 if the kernel has no IPv6.
   Actors__Http__Urls: http://*:7400

@@ -40,7 +40,7 @@ public static class ActorsEndpointRouteBuilderExtensions
     /// <param name="application">An application with <c>AddActorsServer</c>, or with <c>AddActorsClient</c> and <c>AddActorsHttp</c>.</param>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
+    /// builder.AddActorsServer(actors => actors.AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
     /// var app = builder.Build();
     /// app.MapActors();
     /// app.Run();

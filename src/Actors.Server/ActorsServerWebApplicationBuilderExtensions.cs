@@ -24,7 +24,7 @@ public static class ActorsServerWebApplicationBuilderExtensions
     /// <example>
     /// <code>
     /// var builder = WebApplication.CreateBuilder(args);
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
+    /// builder.AddActorsServer(actors => actors.AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
     /// return await builder.RunActorsAsync();
     /// </code>
     /// </example>

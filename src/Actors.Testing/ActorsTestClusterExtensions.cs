@@ -25,7 +25,7 @@ public static class ActorsTestClusterExtensions
     /// <example>
     /// <code>
     /// var builder = new InProcessTestClusterBuilder(3);
-    /// builder.AddActors(actors => actors.UseDefaults("0.6").AddEntity&lt;Account&gt;());
+    /// builder.AddActors(actors => actors.AddEntity&lt;Account&gt;());
     /// await using var cluster = builder.Build();
     /// await cluster.DeployAsync();
     /// ActorsClient actors = cluster.Client.GetActorsClient();

@@ -25,7 +25,7 @@ namespace Actors.Testing;
 /// </summary>
 /// <example>
 /// <code>
-/// await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity&lt;Account&gt;());
+/// await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity&lt;Account&gt;());
 /// AccountState account = await host.Client.Entities.Get&lt;Account&gt;("alice").ExecuteAsync(new Deposit(10));
 /// </code>
 /// </example>

@@ -5,7 +5,7 @@ using Orders;
 var builder = WebApplication.CreateBuilder(args);
 var connectionString = builder.Configuration.GetConnectionString("orders");
 builder.Services.AddDbContext<OrdersDb>(options => options.UseNpgsql(connectionString, npgsql => npgsql.EnableRetryOnFailure()));
-builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga<Fulfil>());
+builder.AddActorsServer(actors => actors.AddSaga<Fulfil>());
 builder.Services.AddActorsOutbox<OrdersDb>();
 builder.Services.AddSubscriber<Mailer>("mail-shipped", options => options.On("saga/fulfil", "saga-completed"));
 

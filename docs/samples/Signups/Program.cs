@@ -7,7 +7,6 @@ builder.Services.AddDbContext<AppDb>(options => options.UseNpgsql(builder.Config
 builder.Services.AddHttpClient<Mailer>(http => http.BaseAddress = new Uri(builder.Configuration["MailService"]!));
 builder.AddActorsServer(actors =>
 {
-    actors.UseDefaults("0.6");
     actors.AddJob<SendMail, Letter>(job => job.RateLimit("mail", perSecond: 10));
     actors.AddJob<Import, ContactCard>(job => job.Hold(x => $"import-{x.Context["tenant"]}", permits: 2));
 });

@@ -62,7 +62,7 @@ public static class ActorsApplication
     /// <example>
     /// <code>
     /// var builder = WebApplication.CreateBuilder(args);
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity&lt;Account&gt;());
+    /// builder.AddActorsServer(actors => actors.AddEntity&lt;Account&gt;());
     /// return await builder.RunActorsAsync(app => app.MapGet("/", () => "Hello"));
     /// </code>
     /// </example>

@@ -11,7 +11,7 @@ public static class EntityActorsBuilderExtensions
     /// <summary>Registers an entity class. It is validated when the silo starts.</summary>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity&lt;Account&gt;());
+    /// builder.AddActorsServer(actors => actors.AddEntity&lt;Account&gt;());
     /// </code>
     /// </example>
     public static ActorsBuilder AddEntity<TEntity>(this ActorsBuilder actors)
@@ -27,7 +27,7 @@ public static class EntityActorsBuilderExtensions
     /// </summary>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntities(typeof(Account).Assembly));
+    /// builder.AddActorsServer(actors => actors.AddEntities(typeof(Account).Assembly));
     /// </code>
     /// </example>
     public static ActorsBuilder AddEntities(this ActorsBuilder actors, Assembly assembly)

@@ -23,7 +23,7 @@ public static class ActorsGrainStorageSiloBuilderExtensions
     /// <code>
     /// builder.UseOrleans(silo =>
     /// {
-    ///     silo.AddActors(actors => actors.UseDefaults("0.6").UsePostgres(connectionString));
+    ///     silo.AddActors(actors => actors.UsePostgres(connectionString));
     ///     silo.AddAdoNetGrainStorage("old-carts", options => { ... });
     ///     silo.AddActorsGrainStorage("carts", previous: "old-carts");
     /// });

@@ -10,7 +10,7 @@ public static class MemoryActorsBuilderExtensions
     /// <summary>Keeps state in memory: it is lost when the process ends. For tests and trials with a single silo.</summary>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").UseMemory().AddEntity&lt;Account&gt;());
+    /// builder.AddActorsServer(actors => actors.UseMemory().AddEntity&lt;Account&gt;());
     /// </code>
     /// </example>
     /// <param name="actors">The builder.</param>

@@ -13,7 +13,7 @@ public static class JobActorsBuilderExtensions
     /// <summary>Registers all classes of an assembly that implement <see cref="IJob{TInput}"/>. The start fails if it has none.</summary>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJobs(typeof(SendMail).Assembly));
+    /// builder.AddActorsServer(actors => actors.AddJobs(typeof(SendMail).Assembly));
     /// </code>
     /// </example>
     public static ActorsBuilder AddJobs(this ActorsBuilder actors, Assembly assembly)
@@ -29,7 +29,7 @@ public static class JobActorsBuilderExtensions
     /// <summary>Registers a class that implements <see cref="IJob{TInput}"/>, also as a scoped service.</summary>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJob&lt;SendMail&gt;());
+    /// builder.AddActorsServer(actors => actors.AddJob&lt;SendMail&gt;());
     /// </code>
     /// </example>
     /// <exception cref="ActorsSetupException">The class is abstract, or no job.</exception>

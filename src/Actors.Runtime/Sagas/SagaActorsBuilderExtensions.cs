@@ -33,7 +33,7 @@ public static class SagaActorsBuilderExtensions
     /// </summary>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
+    /// builder.AddActorsServer(actors => actors.AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
     /// </code>
     /// </example>
     public static ActorsBuilder AddSaga<TDefinition>(this ActorsBuilder actors)

@@ -20,7 +20,7 @@ public static class ScheduleActorsBuilderExtensions
     /// <param name="timeZone">The IANA or Windows time zone of the times. Default: null, UTC.</param>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSchedule&lt;Report&gt;("0 2 * * *", "Europe/Berlin"));
+    /// builder.AddActorsServer(actors => actors.AddSchedule&lt;Report&gt;("0 2 * * *", "Europe/Berlin"));
     /// </code>
     /// </example>
     public static ActorsBuilder AddSchedule<TDefinition>(this ActorsBuilder actors, string cron, string? timeZone = null)

@@ -4,7 +4,7 @@ using Actors.Jobs;
 
 var builder = JobLoad.CreateBuilder(args);
 var postgres = builder.Configuration.GetConnectionString("postgres")!;
-builder.AddActorsServer(actors => AddWork(actors.UseDefaults("0.6").UsePostgres(postgres).UsePostgresClustering(postgres)));
+builder.AddActorsServer(actors => AddWork(actors.UsePostgres(postgres).UsePostgresClustering(postgres)));
 var app = builder.Build();
 BacklogLoad.Map(app, StoreAsync);
 await JobLoad.RunAsync(app, BacklogLoad.Case is "timers" or "sagas" ? TouchAsync : id => Client().Jobs.EnqueueAsync(new Ping(id)));

@@ -12,7 +12,7 @@ internal static class LookupSilo
     internal static Task<int> RunAsync()
     {
         var builder = WebApplication.CreateBuilder();
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga<Lookup>());
+        builder.AddActorsServer(actors => actors.AddSaga<Lookup>());
         return builder.RunActorsAsync();
     }
 

@@ -18,7 +18,7 @@ public sealed class EntityTests
     {
         await using var server = await ExampleServer.StartAsync(builder =>
         {
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Wallet>());
+            builder.AddActorsServer(actors => actors.AddEntity<Wallet>());
         });
         var actors = server.Client;
 
@@ -161,7 +161,7 @@ public sealed class EntityTests
     }
 
     private static Task<ActorsTestHost> StartAsync()
-        => ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddEntity<Invitation>());
+        => ActorsTestHost.StartAsync(actors => actors.AddEntity<Wallet>().AddEntity<Invitation>());
 
     private static async Task<EntityHandle<Invitation>> InviteAsync(ActorsTestHost host)
     {

@@ -10,7 +10,7 @@ public sealed class QueryTests
     [Fact]
     public async Task Queries_filter_sort_page_and_count()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Concert>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Concert>());
         var actors = host.Client;
         var today = new DateTimeOffset(2027, 5, 1, 0, 0, 0, TimeSpan.Zero);
         await actors.Entities.Get<Concert>("sold-out").ExecuteAsync(new Announce("Berlin", 0, today.AddDays(1)));

@@ -16,7 +16,7 @@ public sealed class FailedEventTests
     {
         var mail = new MailService();
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>(), silo => silo.Services
+            actors => actors.AddEntity<Wallet>(), silo => silo.Services
             .AddSingleton<IMailService>(mail)
             .AddSubscriber<PaymentMailer>("mail-payments", options => options.On<Wallet, Paid>().FromOldest().Attempts = 1));
         var actors = host.Client;

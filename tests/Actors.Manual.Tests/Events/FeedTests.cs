@@ -56,7 +56,7 @@ public sealed class FeedTests
 
     private static async Task<ActorsTestHost> StartWithPaymentAsync()
     {
-        var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Wallet>());
+        var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Wallet>());
         var wallet = host.Client.Entities.Get<Wallet>("ada");
         await wallet.ExecuteAsync(new Deposit(500));
         await wallet.ExecuteAsync(new Pay("bakery", 300));

@@ -20,7 +20,7 @@ public sealed class SubscriptionTests
     {
         string[] args = ["--urls=http://127.0.0.1:0", "--Actors:Storage:Provider=Memory", "--Logging:LogLevel:Default=None"];
         var builder = WebApplication.CreateBuilder(args);
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Wallet>());
+        builder.AddActorsServer(actors => actors.AddEntity<Wallet>());
         builder.Services.AddSubscriber<RevenueCounter>("count-revenue", options => options.On<Wallet, Paid>().FromOldest());
 
         var app = builder.Build();
@@ -46,7 +46,7 @@ public sealed class SubscriptionTests
     {
         await using var server = await ExampleServer.StartAsync(builder =>
         {
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Wallet>());
+            builder.AddActorsServer(actors => actors.AddEntity<Wallet>());
             builder.Services.AddSingleton<Auditor>();
             builder.Services.AddSubscriber<Auditor>("audit", options =>
             {
@@ -65,7 +65,7 @@ public sealed class SubscriptionTests
     [Fact]
     public async Task A_consumer_pulls_and_acknowledges_events()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Wallet>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Wallet>());
         var actors = host.Client;
         await PayAsync(actors, "ada");
 

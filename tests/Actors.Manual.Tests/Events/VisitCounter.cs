@@ -19,7 +19,7 @@ public sealed class VisitCounterTests
     public async Task An_event_that_repeats_after_a_purge_of_its_target_has_no_effect_and_does_not_fail()
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>(),
+            actors => actors.AddEntity<Wallet>(),
             silo => silo.Services.AddSubscriber<VisitCounter>("visits", options => options.On<Wallet, Paid>().FromOldest().Attempts = 1));
         await host.Client.Entities.Get<Wallet>("ada").ExecuteAsync(new Deposit(5));
         await host.Client.Entities.Get<Wallet>("ada").ExecuteAsync(new Pay("bakery", 3));

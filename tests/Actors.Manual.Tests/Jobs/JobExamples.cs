@@ -21,7 +21,7 @@ public sealed class JobExamples
     public void The_first_page_registers_its_job()
     {
         var builder = WebApplication.CreateBuilder();
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJob<SendMail>());
+        builder.AddActorsServer(actors => actors.AddJob<SendMail>());
         builder.Services.AddActorsOutbox<AppDb>();
 
         Assert.Contains(builder.Services, service => service.ServiceType == typeof(SendMail) && service.Lifetime == ServiceLifetime.Scoped);
@@ -32,7 +32,7 @@ public sealed class JobExamples
     {
         var builder = WebApplication.CreateBuilder();
         var connectionString = "Host=db;Database=app";
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJob<SendMail>().UsePostgres(connectionString));
+        builder.AddActorsServer(actors => actors.AddJob<SendMail>().UsePostgres(connectionString));
 
         Assert.Contains(builder.Services, service => service.ServiceType == typeof(SendMail));
         Assert.Single(builder.Services, service => service.ServiceType == typeof(IRecordDatabase));

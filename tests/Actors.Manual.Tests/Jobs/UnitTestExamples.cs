@@ -51,7 +51,7 @@ public sealed class UnitTestExamples
     [Fact]
     public async Task The_interface_of_a_host_enqueues_once_for_an_id_and_cancels()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddJob<Exporter>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<Exporter>());
         var jobs = host.Services.GetRequiredService<IJobs>();
         var options = new JobOptions { Id = "export", Delay = TimeSpan.FromDays(1) };
 

@@ -17,7 +17,7 @@ public sealed class LeaderServiceTests
         string[] args = ["--urls=http://127.0.0.1:0", "--Actors:Storage:Provider=Memory", "--Logging:LogLevel:Default=None"];
 
         var builder = WebApplication.CreateBuilder(args);
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6"));
+        builder.AddActorsServer();
         builder.Services.AddSingleton<IOutbox, Outbox>();
         builder.Services.AddLeaderService<Mailer>("mailer");
 

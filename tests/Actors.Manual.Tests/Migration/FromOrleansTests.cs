@@ -30,7 +30,7 @@ public sealed class FromOrleansTests
         var (redis, postgres) = (redisServer.ConnectionString, postgresServer.ConnectionString);
         var (builder, client) = (CreateBuilder(), CreateBuilder());
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UseRedisClustering(redis).UsePostgres(postgres));
+        builder.AddActorsServer(actors => actors.UseRedisClustering(redis).UsePostgres(postgres));
         client.AddActorsClient(actors => actors.UseRedisClustering(redis));
 
         await AssertLocksAsync(builder, client);
@@ -44,7 +44,7 @@ public sealed class FromOrleansTests
         var postgres = postgresServer.ConnectionString;
         var (builder, client) = (CreateBuilder(), CreateBuilder());
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgresClustering(postgres).UsePostgres(postgres));
+        builder.AddActorsServer(actors => actors.UsePostgresClustering(postgres).UsePostgres(postgres));
         client.AddActorsClient(actors => actors.UsePostgresClustering(postgres));
 
         await AssertLocksAsync(builder, client);
@@ -52,12 +52,12 @@ public sealed class FromOrleansTests
 
     private static void UseFile(ISiloBuilder silo, string path)
     {
-        silo.AddActors(actors => actors.UseDefaults("0.6").UseSqlite(path));  // For a single silo. Needs the package Actors.Storage.Sqlite.
+        silo.AddActors(actors => actors.UseSqlite(path));  // For a single silo. Needs the package Actors.Storage.Sqlite.
     }
 
     private static void UseNoDatabase(ISiloBuilder silo)
     {
-        silo.AddActors(actors => actors.UseDefaults("0.6").UseMemory());      // For tests. The state ends with the process.
+        silo.AddActors(actors => actors.UseMemory());      // For tests. The state ends with the process.
     }
 
     private static WebApplicationBuilder CreateBuilder() => WebApplication.CreateBuilder(

@@ -16,7 +16,7 @@ public sealed class AspNetCoreExamples
     public async Task A_silo_is_healthy()
     {
         var builder = Applications.CreateBuilder("--Actors:Storage:Provider=Memory");
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6"));
+        builder.AddActorsServer();
         builder.Services.AddHealthChecks().AddActors(tags: ["ready"]);
         await using var app = builder.Build();
         app.MapHealthChecks("/health/ready", new() { Predicate = check => check.Tags.Contains("ready") });
@@ -31,7 +31,7 @@ public sealed class AspNetCoreExamples
     public async Task A_users_role_gives_rights()
     {
         var builder = Applications.CreateBuilder("--Actors:Storage:Provider=Memory");
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6"));
+        builder.AddActorsServer();
         builder.Services.AddActorsUsers(user =>
         {
             if (user.IsInRole("operator")) return ["*:operate:*"];

@@ -12,7 +12,7 @@ public sealed class ErrorExamples
     [InlineData(1, "sold out")]
     public async Task A_refusal_is_recognized_by_its_reason(int stock, string expected)
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Stock>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Stock>());
         await host.Client.Entities.Get<Stock>("apple").ExecuteAsync(new Restock(stock));
 
         Assert.Equal(expected, await ReserveAsync(host.Client, "o-1"));
@@ -23,7 +23,7 @@ public sealed class ErrorExamples
     {
         ActorsClient client;
         await using (var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Stock>(),
+            actors => actors.AddEntity<Stock>(),
             silo => silo.Configuration["Actors:Client:CallTimeout"] = "200ms"))
         {
             client = host.Client;

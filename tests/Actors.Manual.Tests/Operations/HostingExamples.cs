@@ -23,7 +23,7 @@ public sealed class HostingExamples : IDisposable
         var (postgres, redis) = (database.ConnectionString, members.ConnectionString);
         var builder = CreateSiloBuilder();
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgres(postgres).UseRedisClustering(redis));    // a cluster
+        builder.AddActorsServer(actors => actors.UsePostgres(postgres).UseRedisClustering(redis));    // a cluster
 
         await AssertGrantsLockAsync(builder);
     }
@@ -35,7 +35,7 @@ public sealed class HostingExamples : IDisposable
         var builder = Applications.CreateBuilder();
         builder.Configuration["ConnectionStrings:app"] = database.ConnectionString;
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgres(builder.Configuration.GetConnectionString("app")!));
+        builder.AddActorsServer(actors => actors.UsePostgres(builder.Configuration.GetConnectionString("app")!));
 
         await AssertGrantsLockAsync(builder);
         Assert.NotEqual("0", await database.ScalarAsync("postgres", "select count(*) from actors.slot_floor", Cancel));
@@ -47,7 +47,7 @@ public sealed class HostingExamples : IDisposable
         var path = _folder.Combine("actors.db");
         var builder = Applications.CreateBuilder();
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UseSqlite(path));    // a single node
+        builder.AddActorsServer(actors => actors.UseSqlite(path));    // a single node
 
         await AssertGrantsLockAsync(builder);
     }
@@ -57,7 +57,7 @@ public sealed class HostingExamples : IDisposable
     {
         var builder = Applications.CreateBuilder();
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UseMemory());        // nothing survives a restart
+        builder.AddActorsServer(actors => actors.UseMemory());        // nothing survives a restart
 
         await AssertGrantsLockAsync(builder);
     }
@@ -71,7 +71,7 @@ public sealed class HostingExamples : IDisposable
         var postgres = $"Host=127.0.0.1;Port={database.Port};Username=app;Database=postgres";
         var builder = CreateSiloBuilder();
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6")
+        builder.AddActorsServer(actors => actors
             .UsePostgres(postgres, options => options.PasswordProvider = GetTokenAsync)
             .UsePostgresClustering(postgres, GetTokenAsync));
 

@@ -44,7 +44,7 @@ public sealed class LiveSettingsExamples(SettingsNode node) : IClassFixture<Sett
     {
         var builder = SettingsApplication.NewBuilder("--Actors:Storage:Provider=Memory", "--Shop:Greeting=Hello");
 
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6"));
+        builder.AddActorsServer();
         builder.AddActorsConfiguration("shop", optional: true, section: "Shop");
 
         await using var app = builder.Build();

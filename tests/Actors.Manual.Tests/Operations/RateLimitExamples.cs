@@ -69,7 +69,7 @@ public sealed class RateLimitExamples
     private static WebApplicationBuilder CreateBuilder()
     {
         var builder = Applications.CreateBuilder("--Actors:Storage:Provider=Memory", "--Actors:Client:AttemptTimeout=00:00:30");
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6"));
+        builder.AddActorsServer();
         return builder;
     }
 }

@@ -24,7 +24,7 @@ public sealed class TracingExamples
         var builder = Applications.CreateBuilder(
             $"--Actors:Silo:Port={LoopbackPorts.Next()}", $"--Actors:Silo:GatewayPort={LoopbackPorts.Next()}");
         builder.AddActorsServer(
-            actors => actors.UseDefaults("0.6").UsePostgres(database.ConnectionString).UsePostgresClustering(database.ConnectionString));
+            actors => actors.UsePostgres(database.ConnectionString).UsePostgresClustering(database.ConnectionString));
 
         builder.Services.AddOpenTelemetry()
             .WithTracing(tracing => tracing.AddAspNetCoreInstrumentation().AddActorsInstrumentation())

@@ -21,7 +21,7 @@ public sealed class IncomingWebhookTests
     public async Task A_payment_counts_once_whether_it_is_early_repeated_or_meets_a_crash()
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<ProviderEvent>().AddEntity<Bill>());
+            actors => actors.AddEntity<ProviderEvent>().AddEntity<Bill>());
         await using var app = await StartReceiverAsync(host);
         using var provider = Applications.ClientOf(app);
 

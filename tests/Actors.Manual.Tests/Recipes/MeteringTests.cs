@@ -11,7 +11,7 @@ public sealed class MeteringTests
     [Fact]
     public async Task Each_use_is_billed_once_in_its_month_or_refused()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Meter>().AddEntity<Bill>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Meter>().AddEntity<Bill>());
         var today = DateTime.UtcNow;
         var end = new DateTimeOffset(today.Year, today.Month, 1, 0, 0, 0, TimeSpan.Zero).AddMonths(2);
         await AdvanceToAsync(end.AddDays(-3));

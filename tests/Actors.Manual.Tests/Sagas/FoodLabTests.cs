@@ -15,7 +15,7 @@ public sealed class FoodLabTests
     {
         var kitchen = new Kitchen();
         await using var lab = await SagaLab.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Pantry>().AddSaga<FoodOrder>().AddSaga<OrderLine>(),
+            actors => actors.AddEntity<Pantry>().AddSaga<FoodOrder>().AddSaga<OrderLine>(),
             silo => silo.Services.AddSingleton<IKitchen>(kitchen));
 
         var runs = await lab.VerifyAsync(TestAsync, SagaFaults.Cancellations);

@@ -98,7 +98,7 @@ public sealed class FoodOrderTests(FoodOrderTests.Restaurant restaurant) : IClas
         internal ConcurrentDictionary<string, string[]> Tickets { get; } = [];
 
         public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Pantry>().AddEntity<Entities.Wallet>()
+            actors => actors.AddEntity<Pantry>().AddEntity<Entities.Wallet>()
                 .AddSaga<FoodOrder>().AddSaga<OrderLine>().AddSaga<Dinner>().AddSaga<ReturnDish>(),
             silo => silo.Services.AddSingleton<IKitchen>(this));
 

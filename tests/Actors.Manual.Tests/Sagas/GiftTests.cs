@@ -14,7 +14,7 @@ public sealed class GiftTests
     {
         await using var server = await ExampleServer.StartAsync(builder =>
         {
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<Gift>());
+            builder.AddActorsServer(actors => actors.AddEntity<Wallet>().AddSaga<Gift>());
         });
         var actors = server.Client;
         await actors.Entities.Get<Wallet>("ada").ExecuteAsync(new Deposit(500));

@@ -16,7 +16,7 @@ public sealed class HoldSeatsTests
     {
         var hall = new Hall();
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<HoldSeats>().AddSaga<Ticket>(),
+            actors => actors.AddEntity<Wallet>().AddSaga<HoldSeats>().AddSaga<Ticket>(),
             silo => silo.Services.AddSingleton(hall).AddSingleton<IPayments, Payments>());
 
         var saga = await host.Client.Sagas.StartAsync("s-1", new SeatsInput(["a1", "a2"]));

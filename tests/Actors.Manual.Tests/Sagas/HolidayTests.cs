@@ -19,7 +19,7 @@ public sealed class HolidayTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => _server = await ExampleServer.StartAsync(builder =>
     {
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga<Holiday>());
+        builder.AddActorsServer(actors => actors.AddSaga<Holiday>());
         builder.Services.AddScoped<IHotel, Hotel>();
         builder.Services.AddScoped<IAirline, Airline>();
         builder.Services.AddSingleton(_calls);

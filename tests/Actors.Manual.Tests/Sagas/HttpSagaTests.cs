@@ -64,7 +64,7 @@ public sealed class HttpSagaTests
     {
         BookFlight.Airline = airline.Url;
         return ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddSaga<BookFlight>(),
+            actors => actors.AddSaga<BookFlight>(),
             silo => silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1");
     }
 

@@ -16,7 +16,7 @@ public sealed class PurchaseTests
     {
         await using var server = await ExampleServer.StartAsync(builder =>
         {
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<Purchase>());
+            builder.AddActorsServer(actors => actors.AddEntity<Wallet>().AddSaga<Purchase>());
             builder.Services.AddScoped<IWarehouse, Warehouse>();
         });
         var actors = server.Client;
@@ -126,7 +126,7 @@ public sealed class PurchaseTests
     }
 
     private static Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
-        actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<Purchase>(),
+        actors => actors.AddEntity<Wallet>().AddSaga<Purchase>(),
         silo => silo.Services.AddScoped<IWarehouse, Warehouse>());
 
     private static Task<SagaHandle> BuyAsync(ActorsTestHost host, string sku)

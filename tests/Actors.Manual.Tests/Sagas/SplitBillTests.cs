@@ -16,7 +16,7 @@ public sealed class SplitBillTests
     public async Task All_guests_pay_or_none(long bobsShare, SagaStatus status, long adaHas, long restaurantHas)
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<SplitBill>(),
+            actors => actors.AddEntity<Wallet>().AddSaga<SplitBill>(),
             silo => silo.Services.Configure<Billing>(billing => billing.Restaurant = "trattoria"));
         var entities = host.Client.Entities;
         await entities.Get<Wallet>("ada").ExecuteAsync(new Deposit(500));

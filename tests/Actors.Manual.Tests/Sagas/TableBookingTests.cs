@@ -13,7 +13,7 @@ public sealed class TableBookingTests
     public async Task A_restaurant_accepts_one_booking_and_rejects_another()
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Bistro>().AddSaga<TableBooking>());
+            actors => actors.AddEntity<Bistro>().AddSaga<TableBooking>());
         var (actors, input) = (host.Client, new TableInput(DateTimeOffset.UtcNow.AddDays(1), AnswerMinutes: 15));
         var first = await actors.Sagas.StartAsync("b-1", input);
         var second = await actors.Sagas.StartAsync("b-2", input);

@@ -96,7 +96,7 @@ public sealed class TripTests
 
     private Task<ActorsTestHost> StartAsync()
         => ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<Trip>().AddSaga<Party>(),
+            actors => actors.AddEntity<Wallet>().AddSaga<Trip>().AddSaga<Party>(),
             silo => silo.Services.AddSingleton<IAgency>(_agency));
 
     private static async Task<SagaHandle> BookUntilAsync(ActorsTestHost host, string city, string step)

@@ -12,7 +12,7 @@ public sealed class SendExamples
     public async Task An_invoice_is_booked_and_collected_and_an_operator_drops_a_refused_send()
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Invoice>().AddEntity<Ledger>().AddSaga<Collect>());
+            actors => actors.AddEntity<Invoice>().AddEntity<Ledger>().AddSaga<Collect>());
         var actors = host.Client;
 
         await actors.Entities.Get<Invoice>("i-1").ExecuteAsync(new Issue("ada", 900));

@@ -14,7 +14,7 @@ public sealed class PaymentExamples
     public async Task The_books_agree_with_a_saga_through_every_fault_and_cancellation()
     {
         await using var provider = await TestPaymentProvider.StartAsync();
-        await using var lab = await SagaLab.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<Checkout>(), silo =>
+        await using var lab = await SagaLab.StartAsync(actors => actors.AddSaga<Checkout>(), silo =>
         {
             provider.ConfigureSilo(silo);
             silo.Services.Configure<Provider>(options => options.Url = provider.Url);
@@ -36,7 +36,7 @@ public sealed class PaymentExamples
     public async Task The_lab_cancels_during_each_call_and_each_wait()
     {
         await using var provider = await TestPaymentProvider.StartAsync();
-        await using var lab = await SagaLab.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<Checkout>(), SiloOf(provider));
+        await using var lab = await SagaLab.StartAsync(actors => actors.AddSaga<Checkout>(), SiloOf(provider));
 
         var runs = await lab.VerifyAsync(TestAsync, SagaFaults.Cancellations);
 
@@ -64,7 +64,7 @@ public sealed class PaymentExamples
     public async Task A_late_request_and_a_lost_response_charge_once()
     {
         await using var provider = await TestPaymentProvider.StartAsync();
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<Checkout>(), SiloOf(provider));
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddSaga<Checkout>(), SiloOf(provider));
 
         provider.Inject("cart-1", PaymentFault.Late, PaymentFault.LostResponse);
         await host.Client.Sagas.StartAsync("cart-1", new Cart(Cents: 900));

@@ -21,7 +21,7 @@ public sealed class TestingExamples
     public async Task A_test_host_runs_subscribers()
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>(),
+            actors => actors.AddEntity<Wallet>(),
             silo => silo.Services.AddSubscriber<RevenueCounter>("count-revenue", options => options.On<Wallet, Paid>().FromOldest()));
         await host.Client.Entities.Get<Wallet>("ada").ExecuteAsync(new Deposit(500));
         await host.Client.Entities.Get<Wallet>("ada").ExecuteAsync(new Pay("bakery", 300));

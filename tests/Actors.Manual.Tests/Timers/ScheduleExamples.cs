@@ -18,9 +18,9 @@ public sealed class ScheduleExamples
     {
         var builder = WebApplication.CreateBuilder();
         var nightly = new Schedule(ScheduleTarget.Enqueue(new Digest("sales"))) { Cron = "0 2 * * *", TimeZone = "Europe/Berlin" };
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddJob<SendDigest>().AddSchedule("digest", nightly));
+        builder.AddActorsServer(actors => actors.AddJob<SendDigest>().AddSchedule("digest", nightly));
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddJob<SendDigest>().AddSchedule("digest", nightly));
+            actors => actors.AddJob<SendDigest>().AddSchedule("digest", nightly));
 
         await host.AdvanceAsync(TimeSpan.FromHours(25));
         await host.SettleAsync();
@@ -33,7 +33,7 @@ public sealed class ScheduleExamples
     {
         await using var server = await ExampleServer.StartAsync(builder =>
         {
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSchedule<NightlyReport>("0 2 * * *", "Europe/Berlin"));
+            builder.AddActorsServer(actors => actors.AddSchedule<NightlyReport>("0 2 * * *", "Europe/Berlin"));
         });
 
         Assert.NotNull(await server.Client.Schedules.DescribeAsync("nightly-report"));
@@ -43,7 +43,7 @@ public sealed class ScheduleExamples
     public async Task A_registered_saga_runs_each_night()
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddSchedule<NightlyReport>("0 2 * * *", "Europe/Berlin"));
+            actors => actors.AddSchedule<NightlyReport>("0 2 * * *", "Europe/Berlin"));
         var next = (await host.Client.Schedules.DescribeAsync("nightly-report"))!.Next[0];
 
         await host.AdvanceAsync(TimeSpan.FromHours(25));
@@ -57,7 +57,7 @@ public sealed class ScheduleExamples
     [Fact]
     public async Task A_program_creates_and_operates_a_schedule()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<NightlyReport>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddSaga<NightlyReport>());
         var actors = host.Client;
 
         var count = new Schedule(ScheduleTarget.Send("ticks", new Counter.Add(1))) { Interval = TimeSpan.FromMinutes(5) };
@@ -77,7 +77,7 @@ public sealed class ScheduleExamples
     [Fact]
     public async Task A_tenant_gets_a_nightly_job_and_leaves()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddJob<SendDigest>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<SendDigest>());
         var actors = host.Client;
 
         var digest = new Schedule(ScheduleTarget.Enqueue(new Digest("sales"))) { Cron = "0 2 * * *", Tags = ["tenant:acme"] };

@@ -10,7 +10,7 @@ public sealed class TimerExamples
     [Fact]
     public async Task A_hold_ends_by_itself_and_a_sold_seat_stays()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Seat>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Seat>());
         var (held, sold) = (host.Client.Entities.Get<Seat>("a1"), host.Client.Entities.Get<Seat>("a2"));
         await held.ExecuteAsync(new HoldSeat("ada"));
         await sold.ExecuteAsync(new HoldSeat("bob"));
@@ -32,7 +32,7 @@ public sealed class TimerExamples
     [Fact]
     public async Task An_operator_sees_and_cancels_a_timer()
     {
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Seat>());
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Seat>());
         var actors = host.Client;
         await actors.Entities.Get<Seat>("a1").ExecuteAsync(new HoldSeat("ada"));
 

@@ -13,7 +13,7 @@ public sealed class ConsoleTests
     public async Task A_console_under_a_prefix_requires_a_login()
     {
         var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0", "--Logging:LogLevel:Default=None"]);
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UseMemory());
+        builder.AddActorsServer(actors => actors.UseMemory());
         builder.Services.AddAuthentication().AddBearerToken();
         builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
         await using var app = builder.Build();

@@ -69,7 +69,7 @@ public sealed class EscapingExceptionTests(EscapingExceptionTests.Cluster cluste
         public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
         private static InProcessTestCluster Build() => new InProcessTestClusterBuilder(2)
-            .AddActors(actors => actors.UseDefaults(SuiteHosts.Defaults))
+            .AddActors()
             .Build();
     }
 }

@@ -69,7 +69,7 @@ public sealed class MoveTests(SharedPostgres postgres)
 
     private static void AddAfter(ISiloBuilder silo, string connectionString)
     {
-        silo.AddActors(actors => actors.UseDefaults("0.6").UsePostgres(connectionString));
+        silo.AddActors(actors => actors.UsePostgres(connectionString));
         silo.AddAdoNetGrainStorage("old-carts", options =>
         {
             options.Invariant = "Npgsql";

@@ -70,7 +70,7 @@ public sealed class BuildSettingsTests
     {
         var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0", $"--Actors:Data={folder.Path}"]);
         builder.Logging.ClearProviders();
-        return builder.AddActorsServer(actors => actors.UseDefaults("0.6"));
+        return builder.AddActorsServer();
     }
 
     /// <summary>Like the server of the tool, it has no addresses.</summary>

@@ -22,7 +22,7 @@ internal sealed class Chores
 
     internal void AddTo(ActorsBuilder actors)
     {
-        actors.UseDefaults("0.6").AddSaga<Errand>().AddSaga<Pair>().AddSaga<Many>().AddSaga<Narrow>().AddSaga<Outer>();
+        actors.AddSaga<Errand>().AddSaga<Pair>().AddSaga<Many>().AddSaga<Narrow>().AddSaga<Outer>();
         actors.Services.AddSingleton(this).AddSingleton<ILoggerProvider>(Log).AddTransient<Worker>();
     }
 

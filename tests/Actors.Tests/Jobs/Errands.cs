@@ -16,7 +16,7 @@ internal sealed class Errands
 
     internal SiloAddress SiloOf(string id) => _begun.Single(run => run.Id == id).Silo;
 
-    internal void AddTo(ActorsBuilder actors) => actors.UseDefaults("0.6").Services.AddSingleton(this);
+    internal void AddTo(ActorsBuilder actors) => actors.Services.AddSingleton(this);
 
     internal void End(string id) => EndOf(id).TrySetResult();
 

@@ -55,7 +55,7 @@ public sealed class KeyHost : SharedHost
 
         internal void AddTo(ActorsBuilder actors)
         {
-            actors.UseDefaults("0.6").AddEntity<Desk>();
+            actors.AddEntity<Desk>();
             actors.AddJob<SyncJob, Sync>(job => job.Retry(attempts: 3, TimeSpan.FromMinutes(4)));
             actors.AddJob<SyncJob, HeldSync>(job => job.Hold(x => x.Input.Lock));
             actors.Services.AddSingleton(this).AddSingleton<ILoggerProvider>(Log);

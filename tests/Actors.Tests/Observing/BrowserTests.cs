@@ -24,7 +24,7 @@ public sealed class BrowserTests
 
         var builder = WebApplication.CreateBuilder(["--Actors:Http:Urls=http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
-        builder.AddActorsServer(actors => actors.UseDefaults(SuiteHosts.Defaults).UseMemory().AddEntity<Basket>().AddSaga<Meal>());
+        builder.AddActorsServer(actors => actors.UseMemory().AddEntity<Basket>().AddSaga<Meal>());
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromHours(1));
         await using var app = builder.Build();
         app.MapActorsApi();

@@ -28,7 +28,7 @@ public sealed class RecurringJobTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(actors =>
     {
-        actors.UseDefaults("0.6").AddJob<RunSync>().AddSchedule("kept", Rare);
+        actors.AddJob<RunSync>().AddSchedule("kept", Rare);
         actors.Services.AddSingleton(_gates).AddSingleton<ILoggerProvider>(_log);
         if (_registers) actors.AddSchedule("removed", Rare);
     }));

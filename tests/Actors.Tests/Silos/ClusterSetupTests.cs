@@ -87,6 +87,6 @@ public sealed class ClusterSetupTests(ClusterSetupTests.Node node) : IClassFixtu
     public sealed class Node : SharedHost
     {
         protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").Services.Configure<RecordStoreOptions>(store => store.SecretKeys = [Key]));
+            actors => actors.Services.Configure<RecordStoreOptions>(store => store.SecretKeys = [Key]));
     }
 }

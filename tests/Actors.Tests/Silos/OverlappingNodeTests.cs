@@ -109,7 +109,7 @@ public sealed class OverlappingNodeTests(SharedPostgres postgres)
             [$"Actors:Http:Urls=http://127.0.0.1:{LoopbackPorts.Next()}", "Actors:Sagas:Lease=1s", .. settings]);
         builder.Logging.ClearProviders().AddFakeLogging();
         builder.Services.AddSingleton(_begins);
-        builder.AddActorsServer(actors => actors.UseDefaults("0.6").UsePostgres(address).AddJob<OverlapJob>());
+        builder.AddActorsServer(actors => actors.UsePostgres(address).AddJob<OverlapJob>());
         var application = builder.Build();
         application.MapActors();
         await application.StartAsync(Cancel);

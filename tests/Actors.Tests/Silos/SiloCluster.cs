@@ -34,7 +34,6 @@ internal sealed class SiloCluster : IAsyncDisposable
         builder.Options.UseDistributedGrainDirectory = true;
         builder.AddActors(actors =>
         {
-            actors.UseDefaults(SuiteHosts.Defaults);
             if (configure is null) actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly);
             else configure(Interlocked.Increment(ref silosMade) - 1, actors);
         });

@@ -82,7 +82,7 @@ public sealed class SettleTests
         Assert.Contains("The subscription 'orphan' has events to handle.", exception.Message, StringComparison.Ordinal);
     }
 
-    private static void Configure(ActorsBuilder actors) => actors.UseDefaults(SuiteHosts.Defaults).AddEntity<Alarm>().AddSaga<Echo>();
+    private static void Configure(ActorsBuilder actors) => actors.AddEntity<Alarm>().AddSaga<Echo>();
 
     private static IServiceCollection AddRelay(IServiceCollection services)
         => services.AddSubscriber<Relay>("relay", options => options.On("entity/counter"));

@@ -23,7 +23,7 @@ public sealed class TestItTests
     public async Task A_transfer_moves_money()
     {
         await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Account>().AddSaga<Transfer>());
+            actors => actors.AddEntity<Account>().AddSaga<Transfer>());
         await host.Client.Entities.Get<Account>("alice").ExecuteAsync(new Open("Alice"));
         await host.Client.Entities.Get<Account>("bob").ExecuteAsync(new Open("Bob"));
         await host.Client.Entities.Get<Account>("alice").ExecuteAsync(new Deposit(100));
@@ -78,7 +78,7 @@ public sealed class TestItTests
     public async Task An_account_survives_the_loss_of_a_silo()
     {
         var builder = new InProcessTestClusterBuilder(3);
-        builder.AddActors(actors => actors.UseDefaults("0.6").AddEntity<Account>());
+        builder.AddActors(actors => actors.AddEntity<Account>());
         await using var cluster = builder.Build();
         await cluster.DeployAsync();
         var alice = cluster.Client.GetActorsClient().Entities.Get<Account>("alice");

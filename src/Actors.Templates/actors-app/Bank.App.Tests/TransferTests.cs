@@ -73,7 +73,7 @@ public sealed class TransferTests
         Assert.Equal(30, await BalanceAsync(actors, "bob"));
     }
 
-    private static void Configure(ActorsBuilder actors) => actors.UseDefaults("0.6").AddEntity<Account>().AddSaga<Transfer>();
+    private static void Configure(ActorsBuilder actors) => actors.AddEntity<Account>().AddSaga<Transfer>();
 
     private static async Task OpenAsync(ActorsClient actors, string id, decimal balance)
     {

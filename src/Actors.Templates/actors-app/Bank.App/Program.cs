@@ -3,7 +3,7 @@ using Bank;
 using OpenTelemetry.Metrics;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddEntity<Account>().AddSaga<Transfer>());
+builder.AddActorsServer(actors => actors.AddEntity<Account>().AddSaga<Transfer>());
 builder.AddActorsTelemetry().WithMetrics(metrics => metrics.AddPrometheusExporter());
 return await builder.RunActorsAsync(app =>
 {

@@ -7,7 +7,6 @@ silo:
   replicas: 3
 
 settings:
-  Actors__Defaults: "0.6"
   Actors__Logging__Format: Json
   # How long a silo may take to stop. Raise it if your jobs take longer. The pods' grace period follows it.
   DOTNET_SHUTDOWNTIMEOUTSECONDS: "120"

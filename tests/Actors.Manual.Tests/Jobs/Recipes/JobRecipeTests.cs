@@ -112,7 +112,7 @@ public sealed class JobRecipeTests(JobRecipeTests.App fixture) : IClassFixture<J
         {
             Host = await ActorsTestHost.StartAsync(actors =>
             {
-                actors.UseDefaults("0.6").AddJob<JobExamples.SendMail, Letter>(job => job.Retry(attempts: 1));
+                actors.AddJob<JobExamples.SendMail, Letter>(job => job.Retry(attempts: 1));
                 actors.AddJob<Greet>().AddJob<ResizePhoto>().AddJob<PublishAlbum>().AddJob<EndTrialJob>();
                 var services = actors.Services;
                 services.AddSubscriber<MailFailed>("mail-failed", options => options.On("saga/letter", "saga-stuck").FromOldest());

@@ -265,7 +265,7 @@ public sealed class DunningTests : IAsyncLifetime
 
         var document = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "samples", "collect-invoice.json"));
         var local = document.Replace("https://payments.example", _provider.Url, StringComparison.Ordinal);
-        var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddEntity<Customer>(), ConfigureSilo);
+        var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Customer>(), ConfigureSilo);
         await host.Client.Sagas.DefineAsync("collect-invoice", version: 1, local);
         return host;
     }

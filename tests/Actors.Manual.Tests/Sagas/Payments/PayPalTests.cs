@@ -16,7 +16,7 @@ public sealed class PayPalTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _payPal = await PayPalStandIn.StartAsync();
-        _host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<PayWithPayPal>(), silo =>
+        _host = await ActorsTestHost.StartAsync(actors => actors.AddSaga<PayWithPayPal>(), silo =>
         {
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
             silo.Services.AddScoped<ICredits, Credits>();

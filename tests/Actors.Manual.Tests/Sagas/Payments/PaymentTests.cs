@@ -22,7 +22,7 @@ public sealed class PaymentTests
             builder.Configuration["Payments:Url"] = provider.Url;
             builder.Configuration["Payments:ApiKey"] = "test-key";
             builder.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga<BuyCredit>());
+            builder.AddActorsServer(actors => actors.AddSaga<BuyCredit>());
             builder.Services.AddScoped<ICredits, Credits>();
             builder.Services.Configure<PaymentOptions>(builder.Configuration.GetSection("Payments"));
         });
@@ -57,7 +57,7 @@ public sealed class PaymentTests
         void Register(WebApplicationBuilder builder)
         {
             builder.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            builder.AddActorsServer(actors => actors.UseDefaults("0.6").AddSaga<BuyCredit>());
+            builder.AddActorsServer(actors => actors.AddSaga<BuyCredit>());
             builder.Services.AddScoped<ICredits, Credits>().Configure<PaymentOptions>(options => options.Url = provider.Url);
         }
 
@@ -82,7 +82,7 @@ public sealed class PaymentTests
     public async Task A_test_host_charges_once_after_a_lost_response()
     {
         await using var provider = await TestPaymentProvider.StartAsync();
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6").AddSaga<BuyCredit>(), silo =>
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddSaga<BuyCredit>(), silo =>
         {
             provider.ConfigureSilo(silo);
             silo.Services.Configure<PaymentOptions>(options => options.Url = provider.Url);
@@ -102,7 +102,7 @@ public sealed class PaymentTests
         await using var provider = await TestPaymentProvider.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(provider.Url) };
         await using var lab = await SagaLab.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<BuyCredit>().AddSaga<TopUp>(), silo =>
+            actors => actors.AddEntity<Wallet>().AddSaga<BuyCredit>().AddSaga<TopUp>(), silo =>
         {
             provider.ConfigureSilo(silo);
             silo.Services.Configure<PaymentOptions>(options => (options.Url, options.ApiKey) = (provider.Url, "test-key"));

@@ -19,7 +19,7 @@ public sealed class ProviderAnswerTests : IAsyncLifetime
     {
         _provider = await TestPaymentProvider.StartAsync();
         _host = await ActorsTestHost.StartAsync(
-            actors => actors.UseDefaults("0.6").AddEntity<Wallet>().AddSaga<BuyCredit>().AddSaga<DebitCredit>(),
+            actors => actors.AddEntity<Wallet>().AddSaga<BuyCredit>().AddSaga<DebitCredit>(),
             silo =>
             {
                 _provider.ConfigureSilo(silo);

@@ -110,7 +110,6 @@ public sealed class StrandedSagaTests : IAsyncLifetime
         var builder = new InProcessTestClusterBuilder(1);
         builder.AddActors(actors =>
         {
-            actors.UseDefaults(SuiteHosts.Defaults);
             _ = isDeployed ? actors.AddSaga<Changed>() : actors.AddSaga<Original>();
         });
         builder.ConfigureSilo((_, silo) => _log.AddTo(silo));
