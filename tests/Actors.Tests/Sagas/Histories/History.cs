@@ -167,12 +167,12 @@ internal sealed class History
         else if (!avoidsLargeRounds || _loop.NextTimerAt is null) PassTime();
     }
 
-    /// <summary>Whether the message can end a round that has several outcomes, or a guess besides its outcome.</summary>
-    private bool MayEndLargeRound(HistoryNetwork.Message message)
+    /// <summary>Whether the message can end a round that has several outcomes.</summary>
+    private static bool MayEndLargeRound(HistoryNetwork.Message message)
     {
         if (message is not HistoryNetwork.Request { Call: var call }) return false;
         var step = call.RequestId!.Split('/')[4];
-        return step.EndsWith(']') || HistorySagas.GroupOf(step).Length > 0 || _targets.MayBeGuessed(call);
+        return step.EndsWith(']') || HistorySagas.GroupOf(step).Length > 0;
     }
 
     /// <summary>Lets several things happen while a commit is in progress. That commit can then fail, or be the silo's last.</summary>

@@ -3,7 +3,6 @@ using System.IO.Hashing;
 using System.Text;
 using Actors.Commands;
 using Actors.Sagas;
-using Actors.Sagas.Targets;
 
 namespace Actors.Tests.Sagas.Histories;
 
@@ -11,8 +10,6 @@ namespace Actors.Tests.Sagas.Histories;
 internal sealed class HistoryTargets(int seed)
 {
     internal const string Declined = "declined";
-
-    private const int Guessed = 3;
 
     private static readonly string LargeResult = $"\"{new string('x', SagaState.DataBytesMax)}\"";
 
@@ -36,17 +33,11 @@ internal sealed class HistoryTargets(int seed)
         return new CommandReply.Refused(fact is null ? refusal : refusal.With(fact, "true"));
     }
 
-    /// <summary>Whether the request can get a refusal that the saga only guesses from its wording.</summary>
-    internal bool MayBeGuessed(CommandCall call) => Draw(seed, call.RequestId!) == Guessed;
-
     internal CommandReply Execute(SagaCommand command, CommandCall call)
     {
         var isEntity = command.Kind is not (SagaCommand.HttpKind or SagaCommand.MethodKind);
         var books = isEntity ? Entities : Services;
         if (books.Receipts.TryGetValue(call.RequestId!, out var stored)) return stored;
-
-        var isOtherHost = command.Headers?.ContainsKey("Actors-Other-Host") is true;
-        if (isOtherHost) return Refuse(ActorsErrorCode.CommandRefused, SagaErrorCodes.NoReceipt);
 
         var isUndo = call.RequestId!.EndsWith(SagaAttempt.UndoSuffix, StringComparison.Ordinal);
         books = isUndo ? Undo(books, call) : Do(books, call, isEntity);
@@ -76,7 +67,6 @@ internal sealed class HistoryTargets(int seed)
         {
             0 when Draw(seed, "large") < 10 => books.WithReceipt(id, Done(LargeResult)).WithEffect(id, +1),
             1 or 2 when isEntity => books.WithReceipt(id, done with { Unchanged = true }),
-            Guessed when !isEntity => books.WithReceipt(id, Refuse(ActorsErrorCode.CommandRefused, Declined, ServiceReply.GuessFact)),
             4 when !isEntity => books.WithReceipt(id, Refuse(ActorsErrorCode.NotAllowed, "http-307")),
             var number when number >= 100 - declinedShare => books.WithReceipt(id, Refuse(ActorsErrorCode.CommandRefused, Declined)),
             _ => books.WithReceipt(id, done).WithEffect(id, +1),
