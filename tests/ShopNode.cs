@@ -29,7 +29,6 @@ internal sealed class ShopNode : IAsyncDisposable
         {
             ["Actors:Http:Urls"] = $"http://127.0.0.1:{LoopbackPorts.Next()}",
             ["Actors:Data"] = _data.Path,
-            ["Actors:Defaults"] = SuiteHosts.Defaults,
             ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
             ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
             ["Actors:Client:CallTimeout"] = SuiteHosts.CallTimeout,

@@ -12,7 +12,7 @@ public static class ClusteringActorsBuilderExtensions
     /// <param name="connectionString">A StackExchange.Redis connection string, or a <c>redis://</c> or <c>rediss://</c> URL.</param>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6")
+    /// builder.AddActorsServer(actors => actors
     ///     .UseRedisClustering("redis:6379").UsePostgres("Host=db;Username=app;Password=secret;Database=app"));
     /// </code>
     /// </example>
@@ -28,7 +28,6 @@ public static class ClusteringActorsBuilderExtensions
     /// <param name="connectionString">An Npgsql or libpq connection string, or a <c>postgres://</c> URL.</param>
     /// <example>
     /// <code>
-    /// // A client selects the defaults with the setting Actors:Defaults=0.6.
     /// builder.AddActorsClient(actors => actors.UsePostgresClustering("Host=db;Username=app;Password=secret;Database=app"));
     /// </code>
     /// </example>
@@ -47,7 +46,6 @@ public static class ClusteringActorsBuilderExtensions
     /// </param>
     /// <example>
     /// <code>
-    /// // A client selects the defaults with the setting Actors:Defaults=0.6.
     /// builder.AddActorsClient(actors => actors.UsePostgresClustering("Host=db;Username=app;Database=app", tokens.GetAsync));
     /// </code>
     /// </example>

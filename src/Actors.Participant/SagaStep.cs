@@ -102,16 +102,7 @@ public static partial class SagaStep
         await receipts.LockOrAddAsync(stepId).ConfigureAwait(false);
         var step = await receipts.ReadOutcomeAsync(stepId).ConfigureAwait(false);
 
-        var headers = http.Request.Headers;
-        var isInDoubt = headers["Actors-In-Doubt"] == "true";
-        if (isInDoubt && step == StepOutcome.Barred && headers["Actors-Other-Host"] == "true")
-        {
-            const string Detail = "This database has no receipt of the step, but its host may use another one.";
-            var unknown = Results.Problem(
-                Detail, statusCode: StatusCodes.Status424FailedDependency, extensions: [new("code", "no-receipt")]);
-            return await RespondAsync(http, unknown).ConfigureAwait(false);
-        }
-
+        var isInDoubt = http.Request.Headers["Actors-In-Doubt"] == "true";
         if (!step.NeedsUndo(isInDoubt)) return await RespondAsync(http, Results.Ok()).ConfigureAwait(false);
 
         var execution = await RespondAsync(http, await work(transaction).ConfigureAwait(false)).ConfigureAwait(false);

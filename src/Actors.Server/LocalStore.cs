@@ -4,7 +4,6 @@ using Actors.Storage.Sqlite;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
 
@@ -22,10 +21,9 @@ internal static class LocalStore
         return new SqliteDatabase(new SqliteStorageOptions { Path = path }, time);
     }
 
-    // A TestServer listens on no network, so its node is not in production. A test of a release may rely on the file.
+    // A TestServer listens on no network, so its node is not in production.
     private static bool IsPrivateToTest(IServiceProvider services)
     {
-        if (!services.GetRequiredService<IOptions<ActorsDefaults>>().Value.AreSafe) return false;
         for (var type = services.GetService<IServer>()?.GetType(); type is not null; type = type.BaseType)
         {
             if (type.FullName == "Microsoft.AspNetCore.TestHost.TestServer") return true;

@@ -24,8 +24,7 @@ public static class PostgresActorsBuilderExtensions
     /// <code>
     /// builder.UseOrleans(silo => silo
     ///     .UseRedisClustering("localhost:6379")
-    ///     .AddActors(actors => actors.UseDefaults("0.6")
-    ///         .UsePostgres("Host=db;Username=app;Password=secret;Database=app").AddEntity&lt;Account&gt;()));
+    ///     .AddActors(actors => actors.UsePostgres("Host=db;Username=app;Password=secret;Database=app").AddEntity&lt;Account&gt;()));
     /// </code>
     /// </example>
     public static ActorsBuilder UsePostgres(this ActorsBuilder actors, string connectionString, Action<PostgresStorageOptions>? configure = null)

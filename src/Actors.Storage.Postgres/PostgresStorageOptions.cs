@@ -49,7 +49,7 @@ public sealed class PostgresStorageOptions
 
     /// <summary>
     /// The id of the cluster that owns the database, recorded at the first start. Default: none, which disables the check.
-    /// With the defaults of 0.6, <c>UsePostgres</c> then takes the id of the silo's cluster.
+    /// <c>UsePostgres</c> then takes the id of the silo's cluster.
     /// </summary>
     public string? ClusterId { get; set; }
 

@@ -12,8 +12,7 @@ public static class SqliteActorsBuilderExtensions
     /// <param name="path">The path of the file, on a local disk. Its folder is created if it is missing.</param>
     /// <example>
     /// <code>
-    /// builder.UseOrleans(silo => silo.UseLocalhostClustering().AddActors(actors => actors.UseDefaults("0.6")
-    ///     .UseSqlite("data/actors.db")));
+    /// builder.UseOrleans(silo => silo.UseLocalhostClustering().AddActors(actors => actors.UseSqlite("data/actors.db")));
     /// </code>
     /// </example>
     public static ActorsBuilder UseSqlite(this ActorsBuilder actors, string path = "data/actors.db")

@@ -8,8 +8,7 @@ namespace Actors.Testing;
 /// </summary>
 /// <example>
 /// <code>
-/// await using var lab = await SagaLab.StartAsync(actors => actors.UseDefaults("0.6")
-///     .AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
+/// await using var lab = await SagaLab.StartAsync(actors => actors.AddEntity&lt;Account&gt;().AddSaga&lt;Transfer&gt;());
 /// await lab.VerifyAsync(async run =>
 /// {
 ///     await OpenAccountsAsync(run.Client);

@@ -24,8 +24,7 @@ namespace Actors.Testing;
 /// <example>
 /// <code>
 /// await using var provider = await TestPaymentProvider.StartAsync();
-/// await using var host = await ActorsTestHost.StartAsync(actors => actors.UseDefaults("0.6")
-///     .AddSaga&lt;Checkout&gt;(), provider.ConfigureSilo);
+/// await using var host = await ActorsTestHost.StartAsync(actors => actors.AddSaga&lt;Checkout&gt;(), provider.ConfigureSilo);
 /// provider.Inject("order-1", PaymentFault.LostResponse);
 /// // Run a saga that calls provider.Url.
 /// Assert.Equal(1, provider.BooksOf("order-1").Charges);

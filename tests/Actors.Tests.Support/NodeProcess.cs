@@ -17,7 +17,6 @@ public sealed class NodeProcess : ServerProcess
         {
             ["Actors__Http__Urls"] = Url,
             ["Actors__Data"] = Path.Combine(Folder, "data"),
-            ["Actors__Defaults"] = SuiteHosts.Defaults,
             ["Actors__Silo__Port"] = $"{LoopbackPorts.Next()}",
             ["Actors__Silo__GatewayPort"] = $"{LoopbackPorts.Next()}",
             ["Actors__Client__CallTimeout"] = SuiteHosts.CallTimeout,

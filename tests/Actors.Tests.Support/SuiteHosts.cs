@@ -2,7 +2,6 @@ using Actors.Hosting;
 using Actors.Memory;
 using Actors.Testing;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Support;
@@ -12,9 +11,6 @@ public static class SuiteHosts
 {
     /// <summary>Some tests wait for a call to give up. The default would make each of them 15 s longer.</summary>
     public const string CallTimeout = "00:00:10";
-
-    /// <summary>The defaults that the manual describes. A test about other defaults selects them.</summary>
-    public const string Defaults = ActorsDefaults.Current;
 
     // Twice what the second tier writes.
     private const long MemoryBytes = 12_000_000_000;
@@ -46,16 +42,9 @@ public static class SuiteHosts
     private static void AddServices(IServiceCollection services)
     {
         SharedTypeConverters.AddTo(services);
-        services.AddOptions<ActorsDefaults>().Configure<IConfiguration>(SelectDefaults);
 
         // All test hosts have the same endpoints, and each would build them only to look for a duplicate.
         // ActorsServerTests covers that check. This one is registered first, so AddActorsHttp adds no other.
         services.AddHostedService(host => ActivatorUtilities.CreateInstance<AddressCheck>(host, new DefaultEndpointDataSource()));
-    }
-
-    // A silo refuses a setting and a call of UseDefaults that differ, so this yields to both. An empty setting selects no defaults.
-    private static void SelectDefaults(ActorsDefaults defaults, IConfiguration settings)
-    {
-        if (settings["Actors:Defaults"] is null) defaults.InCode ??= Defaults;
     }
 }

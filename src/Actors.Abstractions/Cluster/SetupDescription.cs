@@ -11,11 +11,10 @@ internal sealed record SetupDescription(
     [property: Id(3)] bool LacksVolume = false,
     [property: Id(4)] bool StandsBy = false);
 
-/// <summary>An active silo. Its settings are null if it is of release 0.5.0 or earlier, or its metadata has not arrived.</summary>
+/// <summary>An active silo. Its settings are null until its metadata has arrived.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Cluster.SiloSetupDescription")]
 internal sealed record SiloSetupDescription(
     [property: Id(0)] string Address,
     [property: Id(1)] string? Host,
-    [property: Id(2)] string? Defaults,
     [property: Id(3)] bool? HasExpectedId,
     [property: Id(4)] bool? HasSecretKeys);

@@ -12,21 +12,18 @@ internal static class DefaultRetries
 
     private static SagaRetry Brief { get; } = SagaRetry.Brief with { DeclaresAttempts = false };
 
-    /// <summary>The retry of a step without the defaults of 0.6.</summary>
+    /// <summary>The few attempts that a step has until <see cref="Complete"/> replaces them. Only the saga lab keeps them.</summary>
     internal static SagaRetry Of(SagaStepClass stepClass)
         => stepClass is SagaStepClass.Compensatable or SagaStepClass.Query ? Brief : Patient;
 
-    /// <summary>Returns the plan with the defaults of 0.6.</summary>
+    /// <summary>Returns the plan with the number of attempts that each request gets if its definition declares none.</summary>
     /// <param name="plan">The plan.</param>
     /// <param name="shortensOutages">Whether each step keeps its few attempts, as if it had declared them.</param>
-    internal static SagaPlan MakeSafe(SagaPlan plan, bool shortensOutages)
+    internal static SagaPlan Complete(SagaPlan plan, bool shortensOutages)
     {
         Func<SagaRetry, SagaRetry> change = shortensOutages ? retry => retry with { DeclaresAttempts = true } : Outlast;
-        return plan with
-        {
-            HasSafeDefaults = true,
-            Steps = [.. plan.Steps.Select(step => step with { Retry = change(step.Retry), UndoRetry = change(step.UndoRetry) })],
-        };
+        var steps = plan.Steps.Select(step => step with { Retry = change(step.Retry), UndoRetry = change(step.UndoRetry) });
+        return plan with { Steps = [.. steps] };
     }
 
     private static SagaRetry Outlast(SagaRetry retry)

@@ -74,8 +74,7 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
 
     /// <summary>
     /// How long the service remembers an idempotency key. A request in doubt is repeated for nine tenths of that time. Then the saga is
-    /// stuck with <see cref="SagaErrorCodes.DoubtExpired"/>. 1 s to 3,650 days. Default: null, for a day with the defaults of 0.6, and
-    /// otherwise 89 days.
+    /// stuck with <see cref="SagaErrorCodes.DoubtExpired"/>. 1 s to 3,650 days. Default: null, for a day.
     /// </summary>
     public TimeSpan? KeyLifetime { get; init; }
 

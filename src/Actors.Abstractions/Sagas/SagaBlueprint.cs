@@ -137,8 +137,8 @@ public abstract class SagaBlueprint
         }
     }
 
-    /// <summary>Gives the plan the defaults of 0.6. A silo calls this before it uses the blueprint.</summary>
-    internal void UseSafeDefaults(bool shortensOutages) => Plan = DefaultRetries.MakeSafe(Plan, shortensOutages);
+    /// <summary>Gives the steps their default attempts. A silo calls this before it uses the blueprint.</summary>
+    internal void CompleteRetries(bool shortensOutages) => Plan = DefaultRetries.Complete(Plan, shortensOutages);
 
     /// <summary>Makes it the blueprint of a job. Its builder calls this.</summary>
     internal void BecomeJob(TimeSpan retention)

@@ -54,10 +54,6 @@ public sealed record SagaPlan
         }
     }
 
-    /// <summary>Whether the silo that executes the plan has selected the defaults of 0.6.</summary>
-    [Id(11)]
-    internal bool HasSafeDefaults { get; init; }
-
     internal PlanRules Rules => PlanRules.Of(Hash);
 
     /// <summary>What messages call the sagas of this plan.</summary>

@@ -28,8 +28,8 @@ public sealed record SagaRetry
     public static SagaRetry Patient { get; } = new() { Attempts = 60, DelayMax = TimeSpan.FromMinutes(1) };
 
     /// <summary>
-    /// The number of attempts, including the first. 1 to 10,000. Default: 10. With the defaults of 0.6, that default counts only the
-    /// refusals in <see cref="RetriedCodes"/>: other failures are retried for hours, and then the saga is stuck.
+    /// The number of attempts, including the first. 1 to 10,000. Default: 10, which counts only the refusals in
+    /// <see cref="RetriedCodes"/>. Other failures are retried for hours, and then the saga is stuck.
     /// </summary>
     [Id(0)]
     public int Attempts

@@ -24,7 +24,7 @@ public static class SagaRules
     /// <summary>The longest reason of an operator's action, in characters.</summary>
     public const int ReasonLengthMax = 500;
 
-    /// <summary>The tag of a saga that has taken a response for a refusal because of its wording.</summary>
+    /// <summary>The tag of a saga for which a release before 0.8.0 has taken a response for a refusal because of its wording.</summary>
     internal const string GuessedTag = "actors:refusal-guessed";
 
     /// <summary>The overview stops counting the sagas with that tag at this number.</summary>

@@ -268,8 +268,7 @@ public sealed class SagaStepBuilder<TInput>
 
     /// <summary>
     /// Sets how long the target of the step and of its undo remembers an idempotency key, such as 24 hours for a payment provider. A call
-    /// in doubt is not repeated after that: the saga is stuck with <c>doubt-expired</c>. 1 s to 3,650 days. Default: a day with the
-    /// defaults of 0.6, and otherwise 89 days.
+    /// in doubt is not repeated after that: the saga is stuck with <c>doubt-expired</c>. 1 s to 3,650 days. Default: a day.
     /// </summary>
     /// <exception cref="InvalidOperationException">The time is out of range.</exception>
     public SagaStepBuilder<TInput> KeyLifetime(TimeSpan lifetime) => With(Limits.WithLifetime(_plan.Name, lifetime));
@@ -280,8 +279,7 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> Timeout(TimeSpan timeout) => With(_plan with { Timeout = timeout });
 
     /// <summary>
-    /// Sets how often the command is tried. With the defaults of 0.6, it is otherwise tried for 8 to 16 hours, and the saga is then stuck.
-    /// With the earlier ones: <see cref="SagaRetry.Brief"/> for compensatable steps and queries, else <see cref="SagaRetry.Patient"/>.
+    /// Sets how often the command is tried. Default: for 8 to 16 hours, and the saga is then stuck.
     /// </summary>
     public SagaStepBuilder<TInput> Retry(SagaRetry retry)
     {
@@ -328,8 +326,7 @@ public sealed class SagaStepBuilder<TInput>
         => Until<TSignal>(StepResult<TSignal>.NameOf(signal));
 
     /// <summary>
-    /// Sets how often the undo is tried before the saga is stuck. Default: for 8 to 16 hours with the defaults of 0.6, and otherwise
-    /// <see cref="SagaRetry.Patient"/>.
+    /// Sets how often the undo is tried before the saga is stuck. Default: for 8 to 16 hours.
     /// </summary>
     public SagaStepBuilder<TInput> RetryUndo(SagaRetry retry)
     {

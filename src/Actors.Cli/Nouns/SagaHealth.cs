@@ -33,7 +33,7 @@ internal static class SagaHealth
         return new Finding(
             Alert: null,
             $"Sagas that took a response for a refusal because of its wording: {number}. Their calls may have been executed.",
-            $"Declare refusals, set Actors:Sagas:GuessRefusals to false, and check these: actors saga list --tag {SagaRules.GuessedTag}");
+            $"An earlier release ran them. Check their calls at the service: actors saga list --tag {SagaRules.GuessedTag}");
     }
 
     /// <summary>An outage is retried for hours before a saga is stuck, and a saga can wait for a build without an end.</summary>

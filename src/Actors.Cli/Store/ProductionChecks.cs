@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Actors.Hosting;
 using static Actors.Cli.Store.StoreHealth;
 
 namespace Actors.Cli.Store;
@@ -22,7 +21,6 @@ internal static class ProductionChecks
 
         if (ExamineVolume(setup) is { } volume) yield return volume;
         if (ExamineCluster(setup, silos.Count) is { } cluster) yield return cluster;
-        if (ExamineDefaults(silos) is { } defaults) yield return defaults;
         if (IsInMemory(setup)) yield break;
 
         // A custom driver records no id, so its silo would not start with the setting.
@@ -80,15 +78,6 @@ internal static class ProductionChecks
 
         var import = $"{setup["storage"]}" == "sqlite" ? " Copy the data there with 'actors store import'." : "";
         return Warning("The server is a single node. Nothing takes over if it fails.", UseCluster + import);
-    }
-
-    private static Finding? ExamineDefaults(List<JsonNode> silos)
-    {
-        const string current = ActorsDefaults.Current;
-        if (NameLacking(silos, silo => $"{silo["defaults"]}" == ActorsDefaults.Released) is not { } where) return null;
-        return Warning(
-            $"The defaults of {current} are not selected{where}. With the earlier ones, an outage of a minute can undo work.",
-            $"Call actors.UseDefaults(\"{current}\"), or set Actors:Defaults to {current}.");
     }
 
     private static Finding? ExamineExpectedId(List<JsonNode> silos, List<JsonNode> databases)

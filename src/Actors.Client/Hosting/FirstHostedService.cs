@@ -1,20 +1,17 @@
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
 
 /// <summary>Is registered before all other hosted services, so the host starts it first and stops it last.</summary>
-internal sealed class FirstHostedService(OrleansLifetime lifetime, IOptions<HostOptions> host, ILogger<ActorsClient> logger)
-    : LifecycleService
+internal sealed class FirstHostedService(OrleansLifetime lifetime, IOptions<HostOptions> host) : LifecycleService
 {
     private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _stops;
 
     public override Task StartingAsync(CancellationToken cancellationToken)
     {
-        // A client of a release may use only features that need no reflection.
-        JsonReflection.Check(isRequired: lifetime.IsSilo || lifetime.HasSafeDefaults, logger);
+        JsonReflection.Check();
         lifetime.OnHostStarting(cancellationToken);
         return Task.CompletedTask;
     }

@@ -1,10 +1,9 @@
 using System.Text.Json;
-using Microsoft.Extensions.Logging;
 
 namespace Actors.Hosting;
 
 /// <summary>Refuses a process in which JSON cannot use reflection. It would start, and then fail requests.</summary>
-internal static partial class JsonReflection
+internal static class JsonReflection
 {
     private const string IsOff = "Actors needs reflection for JSON, but JsonSerializerIsReflectionEnabledByDefault is false. "
         + "PublishTrimmed and PublishAot turn it off, and Actors supports neither. Remove these properties from the project file.";
@@ -12,13 +11,9 @@ internal static partial class JsonReflection
     /// <summary>Lets a test turn the switch off, which .NET reads only once in a process.</summary>
     internal static AsyncLocal<bool> IsSimulatedOff { get; } = new();
 
-    internal static void Check(bool isRequired, ILogger logger)
+    internal static void Check()
     {
         if (JsonSerializer.IsReflectionEnabledByDefault && !IsSimulatedOff.Value) return;
-        if (isRequired) throw new ActorsSetupException(IsOff);
-        LogOff(logger);
+        throw new ActorsSetupException(IsOff);
     }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = IsOff)]
-    private static partial void LogOff(ILogger logger);
 }

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
 
@@ -8,7 +7,7 @@ namespace Actors.Hosting;
 /// Starts and stops the silo or the Orleans client of the process, so that hosted services can call Actors wherever they were registered.
 /// The README has the rules.
 /// </summary>
-internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : IDisposable
+internal sealed class OrleansLifetime(IServiceProvider services) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -27,24 +26,13 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
         Stopped,
     }
 
-    internal bool IsSilo => isSilo;
-
     /// <summary>Whether a call can be sent without <see cref="EnterAsync"/>.</summary>
     internal bool IsRunning => _phase == Phase.Running;
 
     internal bool HasStopped => _phase == Phase.Stopped;
 
-    /// <summary>Whether Orleans stops after all hosted services. It is known when Orleans starts.</summary>
-    internal bool StopsLast { get; private set; }
-
     /// <summary>The hosted service of Orleans, which the host no longer runs itself. Null until the host creates its services.</summary>
     internal IHostedService? Orleans { get; set; }
-
-    /// <summary>Whether the program has selected the defaults of 0.6.</summary>
-    internal bool HasSafeDefaults => services.GetRequiredService<IOptions<ActorsDefaults>>().Value.AreSafe;
-
-    // A released program may rely on its silo running only between two of its hosted services. A client runs no code of the application.
-    private bool MayLeaveItsPlace => !isSilo || HasSafeDefaults;
 
     /// <summary>The host has begun its start.</summary>
     internal void OnHostStarting(CancellationToken cancellationToken)
@@ -54,10 +42,7 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
         // Created now, because a step can note the moment of the host's start. A tool that builds the host registers nothing.
         if (!BuildTool.IsRunning) _joinSteps = [.. services.GetServices<IJoinStep>()];
 
-        // With only one, no other service of the application can be overtaken.
-        var earlier = hosted.TakeWhile(service => service is not OrleansPlace).Count(IsOfApplication);
-        var mayStartEarly = MayLeaveItsPlace || earlier <= 1;
-        _host = new HostStart(hosted, mayStartEarly, ExecutionContext.Capture(), cancellationToken);
+        _host = new HostStart(hosted, ExecutionContext.Capture(), cancellationToken);
         MoveTo(Phase.HostStarting);
     }
 
@@ -91,12 +76,12 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
     internal async Task EnterAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         var phase = _phase;
-        if (phase == Phase.Stopped) throw LifetimeRefusals.Stopped(inPlace: _start is not null && !StopsLast);
-        if (BuildTool.IsRunning && HasSafeDefaults) throw LifetimeRefusals.InBuild();
+        if (phase == Phase.Stopped) throw LifetimeRefusals.Stopped();
+        if (BuildTool.IsRunning) throw LifetimeRefusals.InBuild();
         if (phase == Phase.Built && Orleans is null) throw LifetimeRefusals.NotStarted();
-        if (phase == Phase.HostStarting && _host is { MayStartEarly: true } host)
+        if (phase == Phase.HostStarting)
         {
-            await StartEarly(host).WaitAsync(cancellationToken).ConfigureAwait(false);
+            await StartEarly(_host!).WaitAsync(cancellationToken).ConfigureAwait(false);
             return;
         }
 
@@ -105,7 +90,7 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
         cancellationToken.ThrowIfCancellationRequested();
         if (_phase == Phase.Built) throw LifetimeRefusals.NotStarted();
         if (_phase == Phase.HostStarting) throw LifetimeRefusals.NotReached();
-        if (_phase == Phase.Stopped) throw LifetimeRefusals.Stopped(inPlace: false);
+        if (_phase == Phase.Stopped) throw LifetimeRefusals.Stopped();
     }
 
     /// <summary>Stops Orleans once. Only the first caller gets a failure.</summary>
@@ -130,13 +115,6 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
 
     public void Dispose() => Close();
 
-    private static bool IsOfApplication(IHostedService service)
-    {
-        var assembly = service.GetType().Assembly;
-        var isOurs = service is LifecycleService || assembly == typeof(OrleansLifetime).Assembly;
-        return !isOurs && assembly.GetName().Name?.StartsWith("Microsoft.", StringComparison.Ordinal) is not true;
-    }
-
     private Task StartEarly(HostStart host)
     {
         lock (_lock)
@@ -153,7 +131,6 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
     /// <summary>Also starts those of the given services that the first calls need.</summary>
     private Task StartAsync(IReadOnlyList<IHostedService> hosted, CancellationToken cancellationToken)
     {
-        StopsLast = MayLeaveItsPlace;
         return Task.Run(RunAsync, CancellationToken.None);
 
         async Task RunAsync()
@@ -191,6 +168,5 @@ internal sealed class OrleansLifetime(IServiceProvider services, bool isSilo) : 
         }
     }
 
-    private sealed record HostStart(
-        IReadOnlyList<IHostedService> Services, bool MayStartEarly, ExecutionContext? Context, CancellationToken Cancellation);
+    private sealed record HostStart(IReadOnlyList<IHostedService> Services, ExecutionContext? Context, CancellationToken Cancellation);
 }

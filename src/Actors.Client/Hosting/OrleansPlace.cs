@@ -16,8 +16,8 @@ internal sealed class OrleansPlace : IHostedService
 
     public Task StartAsync(CancellationToken cancellationToken) => _lifetime.StartInPlaceAsync(cancellationToken);
 
-    public Task StopAsync(CancellationToken cancellationToken)
-        => _lifetime.StopsLast ? Task.CompletedTask : _lifetime.StopAsync(cancellationToken);
+    // FirstHostedService stops Orleans, after all other hosted services.
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Does nothing if the process has neither a silo nor an Orleans client yet, or if the place is taken already.</summary>
     internal static void AddTo(IServiceCollection services)
@@ -25,10 +25,8 @@ internal sealed class OrleansPlace : IHostedService
         if (services.Any(service => service.ServiceType == typeof(OrleansLifetime))) return;
         if (services.FirstOrDefault(IsOrleans) is not { } orleans) return;
 
-        var isSilo = orleans.ImplementationType is not null;
-        ActorsDefaults.AddTo(services);
         ProcessEnd.EnsureAfterCrash();
-        services.AddSingleton(provider => new OrleansLifetime(provider, isSilo));
+        services.AddSingleton(provider => new OrleansLifetime(provider));
         services[services.IndexOf(orleans)] = ServiceDescriptor.Singleton<IHostedService, OrleansPlace>(Create);
         services.Insert(0, ServiceDescriptor.Singleton<IHostedService, FirstHostedService>());
 

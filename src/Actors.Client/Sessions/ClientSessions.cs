@@ -60,13 +60,13 @@ internal sealed class ClientSessions(
 
 /// <summary>
 /// Ends the session while the service can still be reached; the container disposes of the client too late for that. It runs before the
-/// process's silo or Orleans client stops. If that does not stop last, it runs at the latest in its own place among the hosted services.
+/// process's silo or Orleans client stops. If Actors does not stop that, it runs in its own place among the hosted services.
 /// </summary>
 internal sealed class SessionCloser(ActorsClient client, OrleansLifetime? orleans = null)
     : LifecycleService, ISiloStoppingHandler, ILifecycleParticipant<IClusterClientLifecycle>
 {
     public override Task StopAsync(CancellationToken cancellationToken)
-        => orleans is { StopsLast: true } ? Task.CompletedTask : CloseAsync(cancellationToken);
+        => orleans is null ? CloseAsync(cancellationToken) : Task.CompletedTask;
 
     Task ISiloStoppingHandler.StopAsync(CancellationToken cancellationToken) => CloseAsync(cancellationToken);
 

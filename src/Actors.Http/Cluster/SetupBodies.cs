@@ -13,15 +13,13 @@ internal sealed record SetupBody(
         => new(setup.Storage, setup.HasMembershipTable, [.. setup.Silos.Select(SiloSetupBody.From)], setup.LacksVolume, setup.StandsBy);
 }
 
-/// <summary>The settings of a silo. They are null if it is of release 0.5.0 or earlier, or has only just joined.</summary>
+/// <summary>The settings of a silo. They are null if it has only just joined.</summary>
 /// <param name="Address">Its address.</param>
 /// <param name="Host">The name of its machine; null if unknown.</param>
-/// <param name="Defaults">The release whose defaults it has, such as '0.6'. '0.5' if it has selected none.</param>
 /// <param name="HasExpectedId">Whether Actors:Storage:ExpectedId is set.</param>
 /// <param name="HasSecretKeys">Whether Actors:Storage:SecretKeys has a key.</param>
-internal sealed record SiloSetupBody(
-    string Address, string? Host = null, string? Defaults = null, bool? HasExpectedId = null, bool? HasSecretKeys = null)
+internal sealed record SiloSetupBody(string Address, string? Host = null, bool? HasExpectedId = null, bool? HasSecretKeys = null)
 {
     internal static SiloSetupBody From(SiloSetupDescription silo)
-        => new(silo.Address, silo.Host, silo.Defaults, silo.HasExpectedId, silo.HasSecretKeys);
+        => new(silo.Address, silo.Host, silo.HasExpectedId, silo.HasSecretKeys);
 }

@@ -20,12 +20,10 @@ internal static class FenceHeader
     {
         var values = request.Headers[Name];
         if (values.Count == 0) return null;
-        return Find(request)
+        var fence = values is [var only] ? Parse(only ?? "") : null;
+        return fence
             ?? throw RequestHeaders.Refuse($"'{Name}: {values}' is not valid. Send one fencing token and the name of its lock, such as 17;lock=\"report\".");
     }
-
-    /// <summary>The fence of a request; null if it has none, or an invalid one.</summary>
-    internal static Fence? Find(HttpRequest request) => request.Headers[Name] is [var only] ? Parse(only ?? "") : null;
 
     private static Fence? Parse(string text)
     {

@@ -41,7 +41,6 @@ public static class ActorsHttpWebApplicationBuilderExtensions
             builder.Configuration,
             isSilo: provider.GetService<ILocalSiloDetails>() is not null,
             provider.GetRequiredService<ILogger<UnknownSettings>>()));
-        ActorsDefaults.AddTo(services);
         services.AddActorsOptions<ActorsHttpOptions, ActorsHttpOptionsValidator>("Actors:Http");
         services.AddActorsOptions<SecurityOptions, SecurityOptionsValidator>("Actors:Security").AddSingleton<Callers>().AddSingleton<CallerCertificates>().AddSingleton<CallerRefusals>();
         services.AddSingleton<HostUsers>().AddSingleton<CallerReader>();

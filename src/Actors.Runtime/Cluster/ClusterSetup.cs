@@ -10,7 +10,6 @@ namespace Actors.Cluster;
 /// <summary>Describes how the silos are configured. Each one has that in its metadata, so none needs to be called.</summary>
 internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMetadataCache metadata, IServiceProvider services)
 {
-    private const string Defaults = "actors.defaults";
     private const string HasExpectedId = "actors.has-expected-id";
     private const string HasSecretKeys = "actors.has-secret-keys";
 
@@ -18,7 +17,6 @@ internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMe
     internal static void AddOwnItems(Dictionary<string, string> items, IServiceProvider services)
     {
         var store = ReadUnvalidated<RecordStoreOptions>(services);
-        items[Defaults] = ReadUnvalidated<ActorsDefaults>(services).Release ?? ActorsDefaults.Released;
         items[HasExpectedId] = $"{!string.IsNullOrWhiteSpace(store.ExpectedId)}";
         items[HasSecretKeys] = $"{store.SecretKeys.Count > 0}";
     }
@@ -42,7 +40,7 @@ internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMe
     {
         var known = metadata.GetSiloMetadata(member.SiloAddress);
         var silo = SiloMetadataItems.Describe(member, known);
-        return new(silo.Address, silo.Host, known.Metadata.GetValueOrDefault(Defaults), Flag(HasExpectedId), Flag(HasSecretKeys));
+        return new(silo.Address, silo.Host, Flag(HasExpectedId), Flag(HasSecretKeys));
 
         bool? Flag(string name) => bool.TryParse(known.Metadata.GetValueOrDefault(name), out var value) ? value : null;
     }

@@ -30,8 +30,7 @@ public static class ActorsSiloBuilderExtensions
     /// <code>
     /// builder.UseOrleans(silo => silo
     ///     .UseRedisClustering("localhost:6379")
-    ///     .AddActors(actors => actors.UseDefaults("0.6")
-    ///         .UsePostgres("Host=db;Username=app;Password=secret;Database=app").AddEntity&lt;Account&gt;()));
+    ///     .AddActors(actors => actors.UsePostgres("Host=db;Username=app;Password=secret;Database=app").AddEntity&lt;Account&gt;()));
     /// </code>
     /// </example>
     public static ISiloBuilder AddActors(this ISiloBuilder silo, Action<ActorsBuilder>? configure = null)

@@ -12,13 +12,11 @@ internal static class DatabaseHosts
 {
     internal static DatabaseHost Create(IServiceProvider services)
     {
-        // A program with the earlier defaults may give each deployment its own cluster id.
-        var checksCluster = services.GetRequiredService<IOptions<ActorsDefaults>>().Value.AreSafe;
         var clusterId = services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId;
         var takeOver = services.GetRequiredService<IConfiguration>()["Actors:Storage:AllowOtherCluster"];
         return new DatabaseHost(
-            checksCluster ? clusterId : null,
-            checksCluster && bool.TryParse(takeOver, out var isAllowed) && isAllowed,
+            clusterId,
+            bool.TryParse(takeOver, out var isAllowed) && isAllowed,
             connectionString => FollowPassword(connectionString, services));
     }
 

@@ -30,7 +30,6 @@ internal static class KernelServices
         silo.Services.AddSingleton<IStorePause, SiloPause>();
         silo.Services.AddSingleton(
             provider => new SiloSecretKeys(provider.GetRequiredService<IOptions<RecordStoreOptions>>().Value.SecretKeys));
-        ActorsDefaults.AddTo(silo.Services);
         silo.Services.AddRecordStore();
         silo.Services.AddNearPlacement();
         silo.Services.AddSweeping();
@@ -66,7 +65,7 @@ internal static class KernelServices
         services.Insert(1, ServiceDescriptor.Singleton<IHostedService, WarmUp>());
         services.AddOptions<Registrations>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, RegistrationValidator>());
-        services.AddHostedService<InstrumentsStartup>().AddHostedService<DefaultsAdvice>();
+        services.AddHostedService<InstrumentsStartup>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, StartupTaskGate>();
         if (!BuildTool.IsRunning) services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinSteps>();
         services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<SiloEnding>();

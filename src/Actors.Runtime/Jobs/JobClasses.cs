@@ -86,8 +86,7 @@ internal sealed class JobClasses
             return [wrong.Message.Replace($"The step '{JobPlan.RunStep}'", "It", StringComparison.Ordinal)];
         }
 
-        // Jobs came with these defaults, so they have them whichever the program selects.
-        job.Blueprint.UseSafeDefaults(shortensOutages);
+        job.Blueprint.CompleteRetries(shortensOutages);
         var name = job.Name;
         const string Rename = "Give each job an input of its own, and name it with [Job] if the names of two types are equal.";
         if (sagas.Contains(name)) return [$"A saga class has its name, '{name}'. Give it another one with [Job] on its input."];

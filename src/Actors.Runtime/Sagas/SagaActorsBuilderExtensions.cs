@@ -14,8 +14,7 @@ public static class SagaActorsBuilderExtensions
     /// </summary>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6")
-    ///     .AddEntities(typeof(Account).Assembly).AddSagas(typeof(Transfer).Assembly));
+    /// builder.AddActorsServer(actors => actors.AddEntities(typeof(Account).Assembly).AddSagas(typeof(Transfer).Assembly));
     /// </code>
     /// </example>
     public static ActorsBuilder AddSagas(this ActorsBuilder actors, Assembly assembly)

@@ -33,17 +33,8 @@ public sealed class SagaOptions
     public IReadOnlyList<string> FinalConflictHosts { get; set; } = [];
 
     /// <summary>
-    /// Whether a 409 or 422 after an attempt in doubt counts as a refusal because of its wording, if the request declares no refusals. That
-    /// can be wrong. Default: false with the defaults of 0.6, otherwise true.
-    /// </summary>
-    public bool GuessRefusals { get; set; } = true;
-
-    /// <summary>
     /// Makes generated idempotency keys from this secret and the saga's id and input, so that a saga which a restore has lost gets them
     /// again. It applies to new sagas that are kept for 100 days or more. At least 32 characters. Default: none, for random keys.
     /// </summary>
     public string? KeySecret { get; set; }
-
-    /// <summary>Whether the program has selected the defaults of 0.6.</summary>
-    internal bool HasSafeDefaults { get; set; }
 }

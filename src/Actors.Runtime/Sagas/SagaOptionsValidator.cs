@@ -18,7 +18,6 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
         OutboundOptionsValidator.RequireHosts(check, nameof(options.FinalConflictHosts), options.FinalConflictHosts);
         WarnOfSpellings(options.Secrets);
         foreach (var warning in registry.Warnings) warnings.Log(warning);
-        if (options.GuessRefusals && GuessWarnings.OfClasses(registry.Plans.Select(entry => entry.Plan)) is { } guess) warnings.Log(guess);
         List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults, .. CheckKeySecret(options.KeySecret)];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }

@@ -9,7 +9,6 @@ using Actors.Sagas.Targets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Actors.Sagas;
 
@@ -17,8 +16,6 @@ internal static class SagaServices
 {
     internal static IServiceCollection AddSagas(this IServiceCollection services)
     {
-        // This comes before the settings, which can replace a default.
-        services.AddOptions<SagaOptions>().Configure<IServiceProvider>(SetDefaults);
         services.AddActorsOptions<SagaOptions, SagaOptionsValidator>("Actors:Sagas");
         services.TryAddSingleton(RegistryFactory(services));
         services.TryAddSingleton(CreateRecordType);
@@ -34,21 +31,6 @@ internal static class SagaServices
         services.AddGrainService<RunningMethodService>().TryAddSingleton<MethodsInProgress>();
         services.AddHostedService<StrandedSagaMonitor>();
         return services;
-    }
-
-    /// <summary>Creates the options without validating them, so that a wrong release is reported with the other faults.</summary>
-    private static ActorsDefaults ReadDefaults(IServiceProvider provider)
-    {
-        var defaults = new ActorsDefaults();
-        foreach (var source in provider.GetServices<IConfigureOptions<ActorsDefaults>>()) source.Configure(defaults);
-        return defaults;
-    }
-
-    private static void SetDefaults(SagaOptions options, IServiceProvider provider)
-    {
-        var areSafe = ReadDefaults(provider).AreSafe;
-        options.HasSafeDefaults = areSafe;
-        options.GuessRefusals = !areSafe;
     }
 
     private static RecordType<SagaState> CreateRecordType(IServiceProvider provider)
@@ -76,7 +58,8 @@ internal static class SagaServices
                 var logger = provider.GetService<ILogger<SagaRegistry>>();
                 var activator = new SagaActivator(provider, services);
                 var jobs = provider.GetServices<JobRegistration>();
-                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, ReadDefaults(provider), jobs);
+                var shortensOutages = provider.GetService<ShortOutages>() is not null;
+                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, shortensOutages, jobs);
             }
             finally
             {

@@ -34,8 +34,7 @@ public static class ScheduleActorsBuilderExtensions
     /// <param name="dialect">The scheduler that the expression was written for.</param>
     /// <example>
     /// <code>
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6")
-    ///     .AddSchedule&lt;Report&gt;("0 30 19 ? * 2-6", "Europe/Berlin", CronDialect.Quartz));
+    /// builder.AddActorsServer(actors => actors.AddSchedule&lt;Report&gt;("0 30 19 ? * 2-6", "Europe/Berlin", CronDialect.Quartz));
     /// </code>
     /// </example>
     public static ActorsBuilder AddSchedule<TDefinition>(this ActorsBuilder actors, string cron, string? timeZone, CronDialect dialect)
@@ -49,8 +48,7 @@ public static class ScheduleActorsBuilderExtensions
     /// <example>
     /// <code>
     /// var count = ScheduleTarget.Send("minutes", new Counter.Add(1));
-    /// builder.AddActorsServer(actors => actors.UseDefaults("0.6")
-    ///     .AddSchedule("count", new Schedule(count) { Interval = TimeSpan.FromMinutes(1) }));
+    /// builder.AddActorsServer(actors => actors.AddSchedule("count", new Schedule(count) { Interval = TimeSpan.FromMinutes(1) }));
     /// </code>
     /// </example>
     public static ActorsBuilder AddSchedule(this ActorsBuilder actors, string name, Schedule schedule)

@@ -114,7 +114,7 @@ internal sealed class LabNode : IAsyncDisposable
         silo.Services.AddSingleton<SagaTransport>(services => ActivatorUtilities.CreateInstance<Transport>(services, this));
 
         // A step that never replies must be undone too, and not only be tried for hours.
-        silo.Configure<ActorsDefaults>(defaults => defaults.ShortensOutages = true);
+        silo.Services.AddSingleton<ShortOutages>();
 
         // The lab's jumps of the clock would run them in the middle of a trial.
         silo.Services.RemoveAll<DeclaredSchedule>();

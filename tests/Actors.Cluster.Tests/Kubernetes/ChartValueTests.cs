@@ -36,7 +36,7 @@ public sealed class ChartValueTests
     [InlineData("fullnameOverride: My_Name", "'My_Name' must start with a letter")]
     [InlineData("settings: {Actors__Storage__SecretKeys__0: abc}", "is a secret")]
     [InlineData("settings: {Actors__Sagas__KeySecret: abc}", "is a secret")]
-    [InlineData("settings: {Actors__Defaults: '0.6', Actors__Sagas__Secrets__stripe: abc}", "is a secret")]
+    [InlineData("settings: {Actors__Sagas__Secrets__stripe: abc}", "is a secret")]
     [InlineData("silo: {secretSettings: {Actors__Storage__SecretKeys__0_FILE: key}}", "ends in _FILE")]
     [InlineData("silo: {args: ['--Actors:Http:AllowUnauthenticated=true']}", "callers always need a token")]
     [InlineData("front: {args: ['/Actors:ClusterId', other]}", "is set by the chart")]

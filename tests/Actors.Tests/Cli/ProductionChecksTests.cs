@@ -6,9 +6,9 @@ namespace Actors.Tests.Cli;
 /// <summary>What <c>doctor</c> says about a setup that is not ready for production.</summary>
 public sealed class ProductionChecksTests
 {
-    private const string Ready = "'defaults':'0.6','hasExpectedId':true,'hasSecretKeys':true";
-    private const string Bare = "'defaults':'0.5','hasExpectedId':false,'hasSecretKeys':false";
-    private const string Earlier = "'defaults':null,'hasExpectedId':null,'hasSecretKeys':null";
+    private const string Ready = "'hasExpectedId':true,'hasSecretKeys':true";
+    private const string Bare = "'hasExpectedId':false,'hasSecretKeys':false";
+    private const string Earlier = "'hasExpectedId':null,'hasSecretKeys':null";
     private const string Member = "{'id':'a1','role':'member','healthy':true,'lacksStandby':false}";
 
     [Fact]
@@ -30,21 +30,16 @@ public sealed class ProductionChecksTests
         => Assert.Matches(pattern, Assert.Single(Warnings(Store([.. Enumerable.Repeat(Ready, silos)], storage, hasTable))));
 
     [Fact]
-    public void A_store_in_memory_needs_no_id_and_no_keys() => Assert.Collection(
-        Warnings(Store([Bare], "memory", hasTable: false)),
-        warning => Assert.StartsWith("The store is in memory.", warning),
-        warning => Assert.StartsWith("The defaults of 0.6", warning));
+    public void A_store_in_memory_needs_no_id_and_no_keys()
+        => Assert.StartsWith("The store is in memory.", Assert.Single(Warnings(Store([Bare], "memory", hasTable: false))));
 
     [Fact]
-    public void A_custom_driver_needs_keys_but_no_id() => Assert.Collection(
-        Warnings(Store([Bare, Bare], "custom")),
-        warning => Assert.StartsWith("The defaults of 0.6", warning),
-        warning => Assert.StartsWith("No key for secrets", warning));
+    public void A_custom_driver_needs_keys_but_no_id()
+        => Assert.StartsWith("No key for secrets", Assert.Single(Warnings(Store([Bare, Bare], "custom"))));
 
     [Fact]
     public void What_all_silos_lack_names_no_silo() => Assert.Collection(
         Warnings(Store([Bare, Bare])),
-        warning => Assert.Matches(@"not selected\. .*UseDefaults\(""0.6""\).*Actors:Defaults", warning),
         warning => Assert.Matches(@"not set\. .*Actors:Storage:ExpectedId", warning),
         warning => Assert.Matches(@"is set\. .*clear text.*openssl rand.*Actors:Storage:SecretKeys:0", warning));
 
@@ -52,7 +47,7 @@ public sealed class ProductionChecksTests
     [InlineData(Ready, " on the silo S0 ('h0'). ")]
     [InlineData(Bare, " on the silos S0 ('h0'), S1 ('h1'). ")]
     public void What_some_silos_lack_names_them(string second, string names)
-        => Assert.Equal(3, Warnings(Store([Bare, second, Earlier])).Count(warning => warning.Contains(names, StringComparison.Ordinal)));
+        => Assert.Equal(2, Warnings(Store([Bare, second, Earlier])).Count(warning => warning.Contains(names, StringComparison.Ordinal)));
 
     [Fact]
     public void A_silo_without_keys_is_to_get_those_of_the_others()
@@ -62,7 +57,7 @@ public sealed class ProductionChecksTests
     [InlineData("{'id':'s','role':'spare'},{'id':'d','role':'drained'},{'id':'a1','role':'member'}", "to a1.")]
     [InlineData("{'id':'','role':'member'}", "'actors store show'.")]
     public void The_advised_id_is_that_of_a_member(string databases, string advice)
-        => Assert.EndsWith(advice, Warnings(Store([Bare, Bare], databases: databases))[1]);
+        => Assert.EndsWith(advice, Warnings(Store([Bare, Bare], databases: databases))[0]);
 
     [Theory]
     [InlineData("member", "true", 1)]

@@ -55,17 +55,17 @@ public sealed class UndecidedSagaCommandTests(UndecidedSagas sagas) : IClassFixt
     }
 
     [Fact]
-    public async Task Define_warns_of_guesses_with_the_defaults_of_0_5()
+    public async Task Define_shows_the_warnings_about_a_definition()
     {
-        await using var earlier = new GuardedSagaNode();
-        await earlier.InitializeAsync(actors => actors.UseDefaults("0.5"), _ => { });
+        await using var node = new GuardedSagaNode();
+        await node.InitializeAsync(_ => { }, silo => silo.Configuration["Actors:Sagas:KeySecret"] = new string('s', 32));
 
-        var output = await RunAsync(earlier, $$$"""
+        var output = await RunAsync(node, $$$"""
             echo '{"input":{},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{sagas.Host.Service}}}/pay"}}]}' > pay.json
-            actors saga define guessing 1 pay.json >/dev/null; echo "define: $?"
+            actors saga define short-lived 1 pay.json >/dev/null; echo "define: $?"
             """);
 
-        Assert.Matches("actors: .*GuessRefusals.*\ndefine: 0", output);
+        Assert.Matches("actors: .*KeySecret.*\ndefine: 0", output);
     }
 
     [Fact]

@@ -18,7 +18,7 @@ namespace Actors.Tests.Compatibility;
 
 #pragma warning disable CS0618 // These tests are written against 0.1.0.
 
-public sealed class LegacyClientTests(EarlierHttpNode node) : IClassFixture<EarlierHttpNode>
+public sealed class LegacyClientTests(HttpNode node) : IClassFixture<HttpNode>
 {
     private ActorsClient Client => node.Host.Client;
 

@@ -7,7 +7,7 @@ using Actors.Tests.Requests;
 namespace Actors.Tests.Compatibility;
 
 /// <summary>Requests of programs that were written against 0.1.0, sent to a node with the default settings.</summary>
-public sealed class LegacyHttpTests(EarlierHttpNode node) : IClassFixture<EarlierHttpNode>
+public sealed class LegacyHttpTests(HttpNode node) : IClassFixture<HttpNode>
 {
     internal const string Order = """{"input":{"orderId":"o-1","sku":"apple","quantity":2,"total":9.5,"card":"4242424242424242"}}""";
 

@@ -7,7 +7,7 @@ namespace Actors.Tests.Hosting;
 public sealed class FrontEndSettingsTests
 {
     private static readonly string[] Cluster =
-        ["Actors:Defaults=0.6", "Actors:Clustering:Provider=Redis", "ConnectionStrings:actors_redis=redis.invalid"];
+        ["Actors:Clustering:Provider=Redis", "ConnectionStrings:actors_redis=redis.invalid"];
 
     [Fact]
     public async Task A_front_end_warns_of_no_setting_that_the_manual_gives_to_silos()

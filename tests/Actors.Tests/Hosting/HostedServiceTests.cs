@@ -21,7 +21,7 @@ public sealed class HostedServiceTests
     [InlineData(true)]
     public async Task A_service_calls_Actors_while_the_host_starts_and_stops(bool hasOwnSilo)
     {
-        var builder = Create("0.6");
+        var builder = Create();
         builder.Services.AddHostedService<Caller>();
         if (hasOwnSilo) AddOwnSilo(builder, LoopbackPorts.Next());
         else builder.AddActorsServer(actors => actors.UseMemory());
@@ -38,11 +38,11 @@ public sealed class HostedServiceTests
     [Fact]
     public async Task A_service_of_a_client_calls_Actors_while_the_host_starts_and_stops()
     {
-        var (cluster, gateway) = (Create("0.6"), LoopbackPorts.Next());
+        var (cluster, gateway) = (Create(), LoopbackPorts.Next());
         AddOwnSilo(cluster, gateway);
         await using var silo = cluster.Build();
         await silo.StartAsync(Cancel);
-        var builder = Create(defaults: null);
+        var builder = Create();
         builder.Services.AddHostedService<Caller>();
         builder.UseOrleansClient(client => client.UseLocalhostClustering(gateway));
         builder.Services.AddActorsClient();
@@ -69,7 +69,7 @@ public sealed class HostedServiceTests
     [Fact]
     public async Task A_call_before_the_host_runs_says_where_it_belongs()
     {
-        var builder = Create(defaults: null);
+        var builder = Create();
         builder.AddActorsServer(actors => actors.UseMemory());
         await using var app = builder.Build();
 
@@ -80,40 +80,9 @@ public sealed class HostedServiceTests
     }
 
     [Fact]
-    public async Task With_earlier_defaults_the_only_service_can_seed_and_its_stop_is_refused_with_advice()
-    {
-        var builder = Create(defaults: null);
-        builder.Services.AddHostedService<Caller>();
-        builder.AddActorsServer(actors => actors.UseMemory());
-        await using var app = builder.Build();
-
-        await app.StartAsync(Cancel);
-        var late = await Assert.ThrowsAsync<ActorsException>(() => app.StopAsync(Cancel));
-
-        Assert.Equal(["starting", "start", "started", "stopping"], CallerOf(app.Services).Answered);
-        Assert.Contains("after AddActorsServer", late.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task With_earlier_defaults_calls_in_the_background_wait_for_a_migration()
-    {
-        var builder = Create(defaults: null);
-        builder.Services.AddHostedService<Worker>().AddHostedService<Migration>();
-        builder.AddActorsServer(actors => actors.UseMemory());
-        await using var app = builder.Build();
-
-        await app.StartAsync(Cancel);
-
-        var services = app.Services.GetServices<IHostedService>().ToList();
-        await services.OfType<Worker>().Single().ExecuteTask!;
-        Assert.False(services.OfType<Migration>().Single().HasMetSilo);
-        await app.StopAsync(Cancel);
-    }
-
-    [Fact]
     public async Task A_leader_service_does_not_start_the_silo_before_a_migration()
     {
-        var builder = Create("0.6");
+        var builder = Create();
         builder.Services.AddLeaderService<Idle>("idle").AddHostedService<Migration>();
         builder.AddActorsServer(actors => actors.UseMemory());
         await using var app = builder.Build();
@@ -127,7 +96,7 @@ public sealed class HostedServiceTests
     [Fact]
     public async Task A_startup_task_can_call_Actors_in_a_start_that_a_call_has_caused()
     {
-        var builder = Create("0.6");
+        var builder = Create();
         builder.Services.AddHostedService<Caller>();
         builder.AddActorsServer(actors => actors.UseMemory());
         builder.UseOrleans(silo => silo.AddStartupTask((services, _) => CallAsync(services)));
@@ -141,7 +110,7 @@ public sealed class HostedServiceTests
     [Fact]
     public async Task A_service_can_query_an_index_of_a_new_store()
     {
-        var builder = Create("0.6");
+        var builder = Create();
         builder.Services.AddHostedService<Seeder>();
         builder.AddActorsServer(actors => actors.UseMemory().AddEntity<Seed>());
         await using var app = builder.Build();
@@ -155,7 +124,7 @@ public sealed class HostedServiceTests
     [Fact]
     public async Task A_health_check_does_not_start_the_silo_before_a_migration()
     {
-        var builder = Create("0.6");
+        var builder = Create();
         builder.Services.AddHostedService<Publisher>().AddHostedService<Migration>().AddHealthChecks().AddActors();
         builder.AddActorsServer(actors => actors.UseMemory());
         await using var app = builder.Build();
@@ -166,10 +135,9 @@ public sealed class HostedServiceTests
         await app.StopAsync(Cancel);
     }
 
-    private static WebApplicationBuilder Create(string? defaults)
+    private static WebApplicationBuilder Create()
     {
         var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0", "--hostBuilder:reloadConfigOnChange=false"]);
-        builder.Configuration["Actors:Defaults"] = defaults;
         builder.Logging.ClearProviders();
         return builder;
     }
@@ -213,11 +181,6 @@ public sealed class HostedServiceTests
             await Task.WhenAll(Enumerable.Range(0, 3).Select(number => actors.Entities.Get<Counter>($"{number}").DescribeAsync()));
             Answered.Enqueue(phase);
         }
-    }
-
-    private sealed class Worker(IServiceProvider services) : BackgroundService
-    {
-        protected override Task ExecuteAsync(CancellationToken stoppingToken) => CallAsync(services);
     }
 
     private sealed class Publisher(HealthCheckService health) : IHostedService

@@ -30,8 +30,8 @@ public sealed partial class SettingReferenceTests
     private static readonly string[] OlderSpellings =
         ["Actors:Sessions:HoldsMax", "ConnectionStrings:actors-postgres", "ConnectionStrings:actors-redis"];
 
-    // These defaults depend on the heap, on whether there is a cluster, and on Actors:Defaults.
-    private static readonly string[] Computed = ["Actors:Http:BodyBytesMax", "Actors:Storage:Provider", "Actors:Sagas:GuessRefusals"];
+    // These defaults depend on the heap, and on whether there is a cluster.
+    private static readonly string[] Computed = ["Actors:Http:BodyBytesMax", "Actors:Storage:Provider"];
 
     // Two classes are bound both to "Actors" and to a section of it.
     private static readonly (string Section, object Options)[] Sections =

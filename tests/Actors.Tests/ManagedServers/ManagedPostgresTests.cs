@@ -128,14 +128,12 @@ public sealed class ManagedPostgresTests(ManagedPostgresTests.Servers servers) :
     public async Task A_database_that_is_added_in_code_belongs_to_one_cluster()
     {
         var address = $"{await CreateUserAsync("owned")};Password=first";
-        await OpenAsync("old");
-        await OpenAsync("blue", "--Actors:Defaults=0.6");
+        await OpenAsync("blue");
 
-        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => OpenAsync("green", "--Actors:Defaults=0.6"));
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => OpenAsync("green"));
 
         Assert.Contains("belongs to the cluster 'blue'", refused.Message, StringComparison.Ordinal);
-        await OpenAsync("released");
-        await OpenAsync("green", "--Actors:Defaults=0.6", "--Actors:Storage:AllowOtherCluster=true");
+        await OpenAsync("green", "--Actors:Storage:AllowOtherCluster=true");
 
         async Task OpenAsync(string cluster, params string[] settings)
         {

@@ -20,21 +20,17 @@ internal static class ModelCommand
         var repeat = new Option<bool>("--repeat") { Description = "Runs the first history again and again, to meet a race in it." };
         var world = new Option<string?>("--world") { Description = "Runs only the histories of one world. [default: both]" };
         world.AcceptOnlyFromAmong(ProductModel.WorldName, PaymentModel.WorldName);
-        var defaults = new Option<string>("--defaults") { Description = "The host's Actors:Defaults.", DefaultValueFactory = _ => "0.6" };
-        defaults.AcceptOnlyFromAmong("0.5", "0.6");
-        var command = new RootCommand("Runs random histories over all features.") { minutes, seed, repeat, postgres, world, defaults };
+        var command = new RootCommand("Runs random histories over all features.") { minutes, seed, repeat, postgres, world };
         command.SetAction((parsed, _) => SearchAsync(
             TimeSpan.FromMinutes(parsed.GetValue(minutes)),
             parsed.GetValue(seed) ?? Random.Shared.Next(1_000_000_000),
             parsed.GetValue(repeat),
             parsed.GetValue(postgres),
-            parsed.GetValue(world),
-            parsed.GetRequiredValue(defaults)));
+            parsed.GetValue(world)));
         return command.Parse(arguments).InvokeAsync();
     }
 
-    private static async Task<int> SearchAsync(
-        TimeSpan duration, int firstSeed, bool repeats, bool usesPostgres, string? world, string defaults)
+    private static async Task<int> SearchAsync(TimeSpan duration, int firstSeed, bool repeats, bool usesPostgres, string? world)
     {
         if (usesPostgres && ServerBinaries.FindPostgres() is null)
         {
@@ -45,7 +41,7 @@ internal static class ModelCommand
         HeapBallast.Add();
         SuiteHosts.Configure();
         await using var server = usesPostgres ? new SharedPostgres() : null;
-        HistoryModel[] all = [new ProductModel(defaults, server), new PaymentModel(defaults)];
+        HistoryModel[] all = [new ProductModel(server), new PaymentModel()];
         var models = Array.FindAll(all, model => world is null || model.Name == world);
         var broken = new ConcurrentDictionary<string, (HistoryModel Model, int Seed, Violation Violation)>();
         var running = Stopwatch.StartNew();

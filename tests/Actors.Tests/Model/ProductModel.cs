@@ -3,9 +3,8 @@ using Actors.Tests.Storage;
 namespace Actors.Tests.Model;
 
 /// <summary>Histories over all features, which run in a <see cref="World"/>.</summary>
-/// <param name="defaults">The release whose defaults the host selects.</param>
 /// <param name="postgres">The server for the histories' databases; null to keep them in memory.</param>
-internal sealed class ProductModel(string defaults, SharedPostgres? postgres = null)
+internal sealed class ProductModel(SharedPostgres? postgres = null)
     : HistoryModel(WorldName, Draw(Feature.Steps, lackingMax: 16, World.CustomerCount))
 {
     internal const string WorldName = "features";
@@ -14,6 +13,6 @@ internal sealed class ProductModel(string defaults, SharedPostgres? postgres = n
     {
         await using var database = postgres is null ? null : new ModelPostgres(await postgres.CreateDatabaseAsync(CancellationToken.None));
         if (database is not null) await database.CreateClockAsync();
-        return await World.RunAsync(history, database, defaults);
+        return await World.RunAsync(history, database);
     }
 }

@@ -9,19 +9,17 @@ namespace Actors.Tests.Model;
 public sealed class ProductModelTests(SharedPostgres postgres)
 {
     [Theory]
-    [InlineData("0.6", 1, 1, false)]
-    [SecondTierData("0.6", 2, 3, false)]
-    [SecondTierData("0.5", 5, 3, false)]
-    [SecondTierData("0.6", 8, 2, true)]
-    public Task All_features_keep_their_promises_together(string defaults, int firstSeed, int count, bool usesPostgres)
-        => RunAsync(new ProductModel(defaults, usesPostgres ? postgres : null), firstSeed, count);
+    [InlineData(1, 1, false)]
+    [SecondTierData(2, 6, false)]
+    [SecondTierData(8, 2, true)]
+    public Task All_features_keep_their_promises_together(int firstSeed, int count, bool usesPostgres)
+        => RunAsync(new ProductModel(usesPostgres ? postgres : null), firstSeed, count);
 
     [Theory]
-    [InlineData("0.6", 1, 1)]
-    [SecondTierData("0.6", 2, 3)]
-    [SecondTierData("0.5", 5, 3)]
-    public Task Sagas_agree_with_the_books_of_a_payment_provider(string defaults, int firstSeed, int count)
-        => RunAsync(new PaymentModel(defaults), firstSeed, count);
+    [InlineData(1, 1)]
+    [SecondTierData(2, 6)]
+    public Task Sagas_agree_with_the_books_of_a_payment_provider(int firstSeed, int count)
+        => RunAsync(new PaymentModel(), firstSeed, count);
 
     private static async Task RunAsync(HistoryModel model, int firstSeed, int count)
     {

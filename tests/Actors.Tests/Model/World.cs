@@ -29,14 +29,12 @@ internal sealed class World
     private readonly List<Violation> _violations = [];
     private readonly ConcurrentQueue<Exception> _breaches = [];
     private readonly ModelPostgres? _postgres;
-    private readonly string _defaults;
     private int _names;
 
-    private World(ModelPostgres? postgres, string defaults)
+    private World(ModelPostgres? postgres)
     {
         var number = Interlocked.Increment(ref _worlds);
         _postgres = postgres;
-        _defaults = defaults;
         Customers = [.. Enumerable.Range(0, CustomerCount).Select(index => new ModelAccount($"{CustomerPrefix}{number}-{index}"))];
         Mirror = new ModelAccount($"mirror-{number}");
         Subscriber = $"subscriber-{number}";
@@ -62,9 +60,9 @@ internal sealed class World
     internal DateTimeOffset CheckedAt { get; private set; }
 
     /// <summary>Returns the promises that a history breaks.</summary>
-    internal static async Task<List<Violation>> RunAsync(IEnumerable<Step> history, ModelPostgres? postgres, string defaults)
+    internal static async Task<List<Violation>> RunAsync(IEnumerable<Step> history, ModelPostgres? postgres)
     {
-        var world = new World(postgres, defaults);
+        var world = new World(postgres);
         world.Host = await ActorsTestHost.StartAsync(world.Configure, ConfigureSilo);
         await using (world.Host)
         {
@@ -155,7 +153,6 @@ internal sealed class World
 
     private void Configure(ActorsBuilder actors)
     {
-        actors.UseDefaults(_defaults);
         actors.Services.AddSingleton(this);
         actors.Services.AddSingleton<ILoggerProvider>(new BreachLog(_breaches.Enqueue));
         _postgres?.AddTo(actors);

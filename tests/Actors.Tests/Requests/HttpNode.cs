@@ -15,10 +15,8 @@ public class HttpNode : IAsyncLifetime
 
     internal ActorsTestHost Host => _host!;
 
-    protected virtual string Defaults => SuiteHosts.Defaults;
-
     public async ValueTask InitializeAsync() => _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(
-        actors => actors.UseDefaults(Defaults).AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly)));
+        actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly)));
 
     public ValueTask DisposeAsync()
     {
@@ -53,10 +51,4 @@ public class HttpNode : IAsyncLifetime
         var text = await reader.ReadToEndAsync(TestContext.Current.CancellationToken);
         return (int.Parse(text.AsSpan(9, 3), CultureInfo.InvariantCulture), text);
     }
-}
-
-/// <summary>The same node for programs of earlier releases, which have the defaults of 0.5.</summary>
-public sealed class EarlierHttpNode : HttpNode
-{
-    protected override string Defaults => "0.5";
 }

@@ -29,12 +29,9 @@ public sealed class WritingNode : IAsyncLifetime
            let headers = endpoint.Metadata.OfType<ParameterDescription>().Select(parameter => parameter.Name).ToList()
            select new WritingRoute(name, method, endpoint.RoutePattern.RawText!["/v1/".Length..].TrimEnd('/'), headers);
 
-    internal string Defaults { get; init; } = SuiteHosts.Defaults;
-
     public async ValueTask InitializeAsync()
     {
-        await _node.InitializeAsync(
-            actors => actors.AddEntity<Alarm>().AddJob<Chore>(), silo => silo.Configuration["Actors:Defaults"] = Defaults);
+        await _node.InitializeAsync(actors => actors.AddEntity<Alarm>().AddJob<Chore>(), _ => { });
         await OkAsync("PUT saga-definitions/wait/versions/1", "{'input':{},'steps':[{'name':'z','delaySeconds':3600}]}");
     }
 

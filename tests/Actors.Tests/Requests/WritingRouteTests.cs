@@ -126,30 +126,6 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
     }
 
     [Fact]
-    [SecondTier]
-    public async Task With_the_earlier_defaults_only_a_superseded_token_is_refused()
-    {
-        await using var earlier = new WritingNode { Defaults = "0.5" };
-        await earlier.InitializeAsync();
-        var name = NewName();
-        var first = await earlier.OkAsync($"POST locks/{name}/leases", WritingNode.Lease);
-        await earlier.OkAsync($"DELETE locks/{name}/leases/{first["leaseId"]}");
-        var second = await earlier.OkAsync($"POST locks/{name}/leases", WritingNode.Lease);
-        var (stale, current) = (Fence(first["fencingToken"], name), Fence(second["fencingToken"], name));
-
-        Assert.Equal(412, (await earlier.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", stale)).Status);
-        Assert.Equal(201, (await earlier.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", current)).Status);
-        Assert.Equal(412, (await earlier.SendAsync($"POST sagas/wait/{name}/signals/paid", "{'payload':{}}", stale)).Status);
-        Assert.Equal(200, (await earlier.SendAsync($"PUT sagas/wait/{name}", "{'input':{}}", Fence(1, "a-role"))).Status);
-
-        // A client that sends its last token with each request can still get the next one.
-        Assert.Equal(204, (await earlier.SendAsync($"DELETE locks/{name}/leases/{second["leaseId"]}", body: null, stale)).Status);
-        Assert.Equal(412, (await earlier.SendAsync($"PUT sagas/wait/{name}-2", "{'input':{}}", stale)).Status);
-
-        static string Fence(object? token, string name) => $"Actors-Fencing-Token: {token};lock=\"{name}\"";
-    }
-
-    [Fact]
     public async Task A_batch_of_reads_is_no_write()
         => Assert.Equal(200, (await node.SendAsync("POST batch/read", "{'items':[{'type':'counter','id':'a'}]}", "If-Match: *")).Status);
 

@@ -8,7 +8,7 @@ internal sealed class HolidaySaga : SagaDefinition<Order>
 {
     private static readonly SagaRetry Quick = new() { Attempts = 3, Delay = TimeSpan.FromMilliseconds(1), DelayMax = TimeSpan.FromMilliseconds(1) };
 
-    internal static SagaPlan Plan { get; } = new HolidaySaga().ToBlueprint().WithSuiteDefaults().Plan;
+    internal static SagaPlan Plan { get; } = new HolidaySaga().ToBlueprint().WithDefaultRetries().Plan;
 
     protected override void Build(SagaBuilder<Order> saga) => saga
         .Deadline(TimeSpan.FromDays(3))

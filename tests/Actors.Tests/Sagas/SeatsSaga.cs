@@ -13,7 +13,7 @@ internal sealed class SeatsSaga : SagaDefinition<Order>
     private static readonly TimeSpan Shortly = TimeSpan.FromMilliseconds(1);
     private static readonly SagaRetry Quick = new() { Attempts = 3, Delay = Shortly, DelayMax = Shortly };
 
-    internal static SagaPlan Plan { get; } = new SeatsSaga().ToBlueprint().WithSuiteDefaults().Plan;
+    internal static SagaPlan Plan { get; } = new SeatsSaga().ToBlueprint().WithDefaultRetries().Plan;
 
     protected override void Build(SagaBuilder<Order> saga) => saga
         .Compensatable("hall", step => step

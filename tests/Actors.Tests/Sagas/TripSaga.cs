@@ -9,7 +9,7 @@ internal sealed class TripSaga : SagaDefinition<Order>
     private static readonly SagaRetry Quick = new() { Attempts = 3, Delay = TimeSpan.FromMilliseconds(1), DelayMax = TimeSpan.FromMilliseconds(1) };
     private static readonly SagaRetry Long = Quick with { Attempts = 7 };
 
-    internal static SagaBlueprint Blueprint { get; } = new TripSaga().ToBlueprint().WithSuiteDefaults();
+    internal static SagaBlueprint Blueprint { get; } = new TripSaga().ToBlueprint().WithDefaultRetries();
 
     internal static SagaPlan Plan => Blueprint.Plan;
 

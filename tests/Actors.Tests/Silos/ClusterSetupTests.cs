@@ -22,7 +22,7 @@ public sealed class ClusterSetupTests(ClusterSetupTests.Node node) : IClassFixtu
         var setup = store["setup"]!;
         var silo = Assert.Single(setup["silos"]!.AsArray())!;
         Assert.Equal("memory false", $"{setup["storage"]} {setup["hasMembershipTable"]}");
-        Assert.Equal("0.6 false true", $"{silo["defaults"]} {silo["hasExpectedId"]} {silo["hasSecretKeys"]}");
+        Assert.Equal("false true", $"{silo["hasExpectedId"]} {silo["hasSecretKeys"]}");
         Assert.DoesNotContain(Key, $"{store}", StringComparison.Ordinal);
 
         async Task<JsonNode> ReadAsync()
@@ -31,11 +31,11 @@ public sealed class ClusterSetupTests(ClusterSetupTests.Node node) : IClassFixtu
 
     [Fact]
     [SecondTier]
-    public async Task A_client_learns_the_defaults_of_each_silo()
+    public async Task A_client_learns_the_settings_of_each_silo()
     {
         await using var cluster = await SiloCluster.StartAsync(2, (index, actors) =>
         {
-            if (index == 0) actors.UseDefaults("0.5");
+            if (index == 0) actors.Services.Configure<RecordStoreOptions>(store => store.SecretKeys = [Key]);
         });
         var grain = cluster.Grains.GetGrain<IStoreGrain>("0");
 
@@ -44,7 +44,7 @@ public sealed class ClusterSetupTests(ClusterSetupTests.Node node) : IClassFixtu
             described => described.Setup!.Silos.Count(silo => silo.Host is not null) == 2);
 
         Assert.True(store.Setup!.HasMembershipTable);
-        Assert.Equal(["0.5", "0.6"], store.Setup.Silos.Select(silo => silo.Defaults).Order(StringComparer.Ordinal));
+        Assert.Equal([false, true], store.Setup.Silos.Select(silo => silo.HasSecretKeys).Order());
     }
 
     [Fact]

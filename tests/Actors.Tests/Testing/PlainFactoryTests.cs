@@ -15,8 +15,8 @@ public sealed class PlainFactoryTests
     [Fact]
     public async Task Each_factory_has_its_own_state()
     {
-        await using var one = new Application("default", web => web.UseSetting("Actors:Defaults", "0.6"));
-        await using var other = new Application("default", web => web.UseSetting("Actors:Defaults", "0.6"));
+        await using var one = new Application("default", _ => { });
+        await using var other = new Application("default", _ => { });
 
         await one.Services.GetRequiredService<ActorsClient>().Locks.AcquireAsync("report", cancellationToken: Cancel);
 
@@ -29,7 +29,6 @@ public sealed class PlainFactoryTests
         using var folder = new TempFolder();
         using var logs = new FakeLoggerProvider();
         await using var app = new Application("default", web => web
-            .UseSetting("Actors:Defaults", "0.6")
             .ConfigureLogging(logging => logging.AddProvider(logs))
             .ConfigureAppConfiguration(settings => settings.AddInMemoryCollection([new("Actors:Data", folder.Path)])));
 

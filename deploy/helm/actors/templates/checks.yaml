@@ -29,12 +29,9 @@
 {{- $authentication := print $start "actors__(http__allowunauthenticated|security__ownertokenfile)" }}
 {{- $cluster := "clusterid|(clustering|storage)__provider|silo__|security__tls__|http__(urls|allowplain)" }}
 {{- $owned := print $start "(connectionstrings__actors(-|_(postgres|redis)(_file)?$)|actors__(" $cluster "))" }}
-{{- $secret := print $start "(connectionstrings__|actors__(storage__(databases|secretkeys)|outbound__signingkeys|sagas__keysecret$))" }}
+{{- $secretNames := "storage__(databases|secretkeys)|outbound__signingkeys|sagas__(keysecret$|secrets__)" }}
+{{- $secret := print $start "(connectionstrings__|actors__(" $secretNames "))" }}
 {{- $settings := .Values.settings | default dict }}
-{{- /* A release with the earlier defaults may have the secrets of sagas there. NOTES.txt warns of that. */}}
-{{- if hasPrefix "0.6" (get $settings "Actors__Defaults") }}
-  {{- $secret = print $secret "|" $start "actors__sagas__secrets__" }}
-{{- end }}
 {{- $secretSettings := .Values.silo.secretSettings | default dict }}
 {{- /* An argument is a setting too, and overrides the variable. */}}
 {{- $arguments := list }}

@@ -75,10 +75,7 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
             throw mark.Fault($"The name '{SecretJson.Member}' is reserved. Declare a secret in 'input' or in 'secretResults'.");
         }
 
-        if (Plan.HasSafeDefaults && SharedSignals.FindMistakes(Plan).FirstOrDefault() is { } mistake)
-        {
-            throw new DefinitionException("/steps", mistake);
-        }
+        if (SharedSignals.FindMistakes(Plan).FirstOrDefault() is { } mistake) throw new DefinitionException("/steps", mistake);
 
         Require(calls, placeholder => placeholder.IsSetting, AtStart("", "{}"));
         return Task.WhenAll(calls.Select(call => call.CheckAsync(targets, caller, cancellationToken)));

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Actors.Commands;
 using Actors.Outbound;
 using Actors.Records;
-using Actors.Upgrades;
 
 namespace Actors.Sagas.Definitions;
 
@@ -85,8 +84,6 @@ internal sealed class HttpCall : JsonCall
     internal override string Kind => SagaCommand.HttpKind;
 
     internal IReadOnlyList<string> SecretResults => _options.SecretResults;
-
-    internal bool DeclaresRefusals => LegacyConflicts.IsNeverGuessed(_options);
 
     /// <summary>Whether a code such as "http-503" names a status that is no refusal of this request.</summary>
     internal bool LeavesDoubt(string code)

@@ -49,15 +49,14 @@ internal sealed partial class SagaCatalog(
     internal JsonBlueprint Read(string definition, int version, string document)
     {
         var blueprint = DefinitionReader.Read(definition, version, document, options.Value.Secrets);
-        registry.ApplyDefaults(blueprint);
+        registry.CompleteRetries(blueprint);
         return blueprint;
     }
 
     /// <summary>Returns the warnings about a definition, and logs those that this silo has not logged yet.</summary>
     internal ImmutableArray<string> Announce(JsonBlueprint blueprint)
     {
-        var guess = options.Value.GuessRefusals ? GuessWarnings.OfDocument(blueprint) : null;
-        string?[] found = [guess, DerivedNonces.FindWarning(blueprint.Plan, options.Value.KeySecret)];
+        string?[] found = [DerivedNonces.FindWarning(blueprint.Plan, options.Value.KeySecret)];
         var sharedSignals = SharedSignals.FindMistakes(blueprint.Plan)
             .Select(mistake => $"Version {blueprint.Plan.Version} of '{blueprint.Plan.Definition}' has a mistake. {mistake}");
         ImmutableArray<string> all = [.. found.OfType<string>(), .. sharedSignals];

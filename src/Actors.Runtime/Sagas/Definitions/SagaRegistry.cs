@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Contracts;
-using Actors.Hosting;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Checks;
@@ -18,23 +17,23 @@ internal sealed partial class SagaRegistry
     private readonly Dictionary<SagaVersion, (Type Class, SagaBlueprint Blueprint)> _superseded = [];
     private readonly Lazy<ImmutableArray<SagaDefinitionDescription>> _descriptions;
     private readonly ILogger _logger;
-    private readonly ActorsDefaults _defaults;
+    private readonly bool _shortensOutages;
 
     /// <param name="definitions">The classes.</param>
     /// <param name="activator">Creates them. Null: they need no services.</param>
     /// <param name="missing">Checks the targets of their steps. Null: they are not checked.</param>
     /// <param name="logger">Gets the exceptions of their code. Null: only their messages are kept.</param>
-    /// <param name="defaults">The defaults that the program has selected. Null: none.</param>
+    /// <param name="shortensOutages">See <see cref="ShortOutages"/>.</param>
     /// <param name="jobs">The job classes. Null: none.</param>
     public SagaRegistry(
         IEnumerable<SagaDefinitionType> definitions,
         SagaActivator? activator = null,
         MissingTargets? missing = null,
         ILogger? logger = null,
-        ActorsDefaults? defaults = null,
+        bool shortensOutages = false,
         IEnumerable<JobRegistration>? jobs = null)
     {
-        _defaults = defaults ?? new ActorsDefaults();
+        _shortensOutages = shortensOutages;
         _logger = logger ?? NullLogger.Instance;
         var faults = ImmutableArray.CreateBuilder<string>();
         foreach (var type in definitions.Select(definition => definition.Type).Distinct()) Add(type, activator, faults);
@@ -46,7 +45,7 @@ internal sealed partial class SagaRegistry
         Names = [.. _definitions.Keys.Select(key => key.Name).Distinct().Order(StringComparer.Ordinal)];
 
         // Jobs come after the checks of steps, which they need none of.
-        Jobs = new JobClasses(jobs ?? [], Names, _defaults.ShortensOutages);
+        Jobs = new JobClasses(jobs ?? [], Names, shortensOutages);
         Faults = Faults.AddRange(Jobs.Faults);
         _descriptions = new(() => [.. _definitions.Values
             .Where(entry => Names.Contains(entry.Blueprint.Plan.Definition))
@@ -92,11 +91,8 @@ internal sealed partial class SagaRegistry
         .Where(blueprint => blueprint.Plan.Definition == definition)
         .MaxBy(blueprint => blueprint.Plan.Version);
 
-    /// <summary>Gives a new blueprint the defaults that the program has selected.</summary>
-    internal void ApplyDefaults(SagaBlueprint blueprint)
-    {
-        if (_defaults.AreSafe) blueprint.UseSafeDefaults(_defaults.ShortensOutages);
-    }
+    /// <summary>Gives the steps of a new blueprint their default attempts.</summary>
+    internal void CompleteRetries(SagaBlueprint blueprint) => blueprint.CompleteRetries(_shortensOutages);
 
     internal Refusal RefuseUnknown(string definition) => new(
         ActorsErrorCode.UnknownSagaDefinition,
@@ -191,8 +187,7 @@ internal sealed partial class SagaRegistry
             var isNewest = Newest(name) == blueprint;
 
             // An older version cannot be changed while it finishes its sagas.
-            var sharedSignals = SharedSignals.FindMistakes(blueprint.Plan)
-                .Select(mistake => new ResultFinding(mistake, IsFault: _defaults.AreSafe && isNewest));
+            var sharedSignals = SharedSignals.FindMistakes(blueprint.Plan).Select(mistake => new ResultFinding(mistake, IsFault: isNewest));
             var findings = new ResultCheck(blueprint, isNewest, versions).Run().Concat(sharedSignals);
             return findings.Select(one => one with { Text = $"{saga} {(one.IsFault ? "is invalid" : "has a mistake")}. {one.Text}" });
         }
@@ -239,7 +234,7 @@ internal sealed partial class SagaRegistry
             return;
         }
 
-        ApplyDefaults(blueprint);
+        CompleteRetries(blueprint);
         blueprint.OnCheckFailed = exception => LogCheckFailed(_logger, exception, blueprint.Plan.Definition);
         faults.AddRange(blueprint.Faults.Select(fault => $"{saga} is invalid. {fault}"));
         faults.AddRange(

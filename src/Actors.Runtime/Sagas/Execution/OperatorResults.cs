@@ -57,8 +57,7 @@ internal static class OperatorResults
         if (source.IsRead) return true;
 
         // The start finds neither every lambda that reads, nor a parent. A definition declares a result's type in order to read it.
-        if (source.Type is null || source.IsInferred) return false;
-        return step.Class != SagaStepClass.Wait || blueprint.Plan.HasSafeDefaults;
+        return source.Type is not null && !source.IsInferred;
     }
 
     private static bool IsReadByUndo(JsonBlueprint json, SagaPlanStep step) => json.Steps

@@ -7,11 +7,6 @@ internal abstract record CallOutcome
     {
     }
 
-    /// <summary>
-    /// Whether a service's response was taken for a refusal because of its wording, and not because the step declares that refusal.
-    /// </summary>
-    public bool IsGuess { get; init; }
-
     /// <summary>The target has executed the request.</summary>
     /// <param name="Result">Its reply as JSON text.</param>
     public sealed record Done(string Result) : CallOutcome

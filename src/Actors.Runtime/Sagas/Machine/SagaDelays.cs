@@ -14,8 +14,8 @@ internal static class SagaDelays
     {
         var step = plan.Steps[failed.Attempt.Step];
         var retry = failed.Attempt.Undo ? step.UndoRetry : step.Retry;
-        if (!failed.Attempt.Undo && retry.SpansDays) return plan.HasSafeDefaults ? DefaultRetries.Outage : DefaultRetries.Patient;
-        if (!plan.HasSafeDefaults || retry.DeclaresAttempts) return retry;
+        if (!failed.Attempt.Undo && retry.SpansDays) return DefaultRetries.Outage;
+        if (retry.DeclaresAttempts) return retry;
 
         var isForOtherFailures = !retry.RetriedCodes.IsEmpty && !retry.RetriedCodes.Contains(failed.Failure.Code);
         return isForOtherFailures ? DefaultRetries.Outage : retry;
@@ -28,7 +28,7 @@ internal static class SagaDelays
     internal static bool HasAttemptsLeft(SagaState saga, SagaPlan plan, FailedAttempt failed)
     {
         var retry = RetryOf(plan, failed);
-        var countsRefusals = plan.HasSafeDefaults && !retry.DeclaresAttempts && retry.RetriedCodes.Contains(failed.Failure.Code);
+        var countsRefusals = !retry.DeclaresAttempts && retry.RetriedCodes.Contains(failed.Failure.Code);
         if (!countsRefusals) return failed.Attempt.Number < retry.Attempts;
 
         // The history has each attempt whose code differs from the one before. A signal that arrives between two does not part them.

@@ -1,5 +1,3 @@
-using Actors.Storage;
-using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
@@ -15,7 +13,7 @@ internal static class SagaRoundMachine
         var done = EndedAttempt.DoneOf(round);
         var failures = EndedAttempt.FailedOf(round);
 
-        var decision = NoteGuess(context, round);
+        var decision = SagaDecisions.Keep(context.Image);
         Then(SagaDoubtMachine.End(Current(), done, failures));
         if (round[0].Attempt.Item is not null) Then(SagaLoopMachine.Record(Current(), done, failures));
         else foreach (var (attempt, reply) in done) Then(SagaStepMachine.Done(Current(), attempt, reply));
@@ -26,14 +24,5 @@ internal static class SagaRoundMachine
         DecisionContext Current() => context.With(decision.Reply.Image.State);
 
         void Then(SagaDecision next) => decision = SagaDecisions.Join(decision, next);
-    }
-
-    /// <summary>Notes in the saga's history and tags that a response was taken for a refusal because of its wording.</summary>
-    private static SagaDecision NoteGuess(DecisionContext context, IReadOnlyList<EndedAttempt> round)
-    {
-        var guessed = round.FirstOrDefault(ended => ended.Outcome.IsGuess)?.Attempt;
-        if (guessed is not { } attempt || context.Saga is not { } saga || saga.IsFinal()) return SagaDecisions.Keep(context.Image);
-        var noted = LegacyConflicts.Note(saga, context.Plan.Steps[attempt.Step].Name, attempt.Item, context.Now);
-        return SagaDecisions.Write(context.Image, noted, SagaAction.None.Instance, DueChange.Keep);
     }
 }

@@ -55,15 +55,16 @@ internal static class SagaTable
 
         bool IsMishap(Failed failure)
         {
-            if (!plan.HasSafeDefaults && !step.Retry.SpansDays) return false;
             var isListed = step.Retry.RetriedCodes.Contains(failure.Code);
             return failure.Kind switch
             {
                 Refused => failure.IsUndeclared && !isListed,
                 Transient or Unanswered => step.Retry.SpansDays || !(isListed || step.Retry.DeclaresAttempts),
-                Undecidable => plan.HasSafeDefaults && failure.Code != SagaErrorCodes.InProgressExpired,
-                Invalid when failure.Code == SagaErrorCodes.Deadlock => !plan.HasSafeDefaults,
-                _ => failure.Kind == Invalid,
+                Undecidable => failure.Code != SagaErrorCodes.InProgressExpired,
+
+                // The victim of a deadlock must compensate, to release its locks.
+                Invalid => failure.Code != SagaErrorCodes.Deadlock,
+                _ => false,
             };
         }
 

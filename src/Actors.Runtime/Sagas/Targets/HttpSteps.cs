@@ -15,10 +15,6 @@ internal sealed class HttpSteps : StepTarget
 
     internal static HttpSteps Instance { get; } = new();
 
-    /// <summary>Adds a header to an undo, which tells its host that the step went to another host.</summary>
-    internal static SagaCommand ToOtherHost(SagaCommand undo)
-        => undo with { Headers = (undo.Headers ?? []).SetItem("Actors-Other-Host", "true") };
-
     internal override async Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping)
     {
         var call = request.Call;
@@ -45,10 +41,9 @@ internal sealed class HttpSteps : StepTarget
 
         // A status such as 404 says that there is nothing to undo yet. It does not stop a step that is still in progress.
         if (undo.Http!.DoneStatuses.Any(status => status >= 400)) return DoubtRemedy.RepeatAndUndo;
-        if (HostOf(command) == HostOf(undo)) return DoubtRemedy.Undo;
 
-        // Two hosts of one service can share their receipts. But one that does not know 'no-receipt' would undo what was never done.
-        return call.Blueprint.Plan.HasSafeDefaults ? DoubtRemedy.Repeat : DoubtRemedy.AskOtherHost;
+        // Another host may lack the step's receipt, and would undo what was never done.
+        return HostOf(command) == HostOf(undo) ? DoubtRemedy.Undo : DoubtRemedy.Repeat;
     }
 
     internal static string HostOf(SagaCommand command) => new Uri(command.Key).Authority;

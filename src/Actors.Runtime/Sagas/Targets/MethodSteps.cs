@@ -31,14 +31,13 @@ internal sealed class MethodSteps : StepTarget
 
     /// <summary>
     /// Asks the undo's method if it can know whether the step was executed: if it is the step's own grain or service. Otherwise the step
-    /// is repeated. The earlier defaults also trust another service to share the step's receipts.
+    /// is repeated.
     /// </summary>
     internal override DoubtRemedy RemedyOf(StepCall call, SagaCommand undo)
     {
         var step = call.Undone();
-        var areServices = !step.CallsGrain && !call.CallsGrain;
-        if (areServices && (step.Callee == call.Callee || !call.Blueprint.Plan.HasSafeDefaults)) return DoubtRemedy.AskMethod;
         if (step.Callee != call.Callee) return DoubtRemedy.Repeat;
+        if (!step.CallsGrain && !call.CallsGrain) return DoubtRemedy.AskMethod;
 
         var isSameGrain = StepCommands.Make(step, out var command) is null && command.Key == undo.Key;
         return isSameGrain ? DoubtRemedy.AskMethod : DoubtRemedy.Repeat;

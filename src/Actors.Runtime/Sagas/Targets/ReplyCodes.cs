@@ -41,14 +41,13 @@ internal sealed class ReplyCodes
     /// <summary>Returns what the body of a 2xx response says.</summary>
     /// <param name="hasBody">Whether there is a body.</param>
     /// <param name="isDoneStatus">Whether the request lists the status as done.</param>
-    /// <param name="hasSafeDefaults">Whether a refused code also counts where the request has no path for it.</param>
-    internal BodyVerdict Judge(bool hasBody, bool isDoneStatus, bool hasSafeDefaults)
+    internal BodyVerdict Judge(bool hasBody, bool isDoneStatus)
     {
         if (!hasBody && isDoneStatus) return BodyVerdict.Success;
 
         var hasRefusal = IsRefused || _codes.Exists(_listed.Contains);
         if (_request.DoneCodePath is not null) return JudgeOutcome(hasRefusal);
-        if (_request.RefusalCodePath is null) return IsRefused && hasSafeDefaults ? BodyVerdict.Refusal : BodyVerdict.Success;
+        if (_request.RefusalCodePath is null) return IsRefused ? BodyVerdict.Refusal : BodyVerdict.Success;
         if (hasRefusal) return BodyVerdict.Refusal;
 
         // Something is where the service puts its errors, or the saga cannot look there.

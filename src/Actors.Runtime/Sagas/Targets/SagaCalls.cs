@@ -99,7 +99,6 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         => StepTarget.Of(call.Step.Do!).RemedyOf(call, undo) switch
         {
             DoubtRemedy.Undo => SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping),
-            DoubtRemedy.AskOtherHost => AskUndoAsync(call, HttpSteps.ToOtherHost(undo), stopping),
             DoubtRemedy.AskMethod => AskUndoAsync(call, undo, stopping),
             DoubtRemedy.Repeat => DecideStepAsync(call, stopping),
             DoubtRemedy.RepeatAndUndo => RepeatAndUndoAsync(call, undo, stopping),
@@ -121,7 +120,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         return repeat switch
         {
             CallOutcome.Done { Unchanged: false } done => done with { IsOfStep = true },
-            CallOutcome.Done or CallOutcome.Failed { Kind: FailureKind.Refused } => NothingToUndo with { IsGuess = repeat.IsGuess },
+            CallOutcome.Done or CallOutcome.Failed { Kind: FailureKind.Refused } => NothingToUndo,
             _ => repeat,
         };
     }
@@ -131,8 +130,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         var decided = await DecideStepAsync(call, stopping);
         if (decided is not CallOutcome.Done { IsOfStep: false }) return decided;
 
-        var undone = await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping);
-        return undone with { IsGuess = undone.IsGuess || decided.IsGuess };
+        return await SendAsync(new StepRequest(call, undo, NeedsReceipt: true), stopping);
     }
 
     private async Task<CallOutcome> RepeatStepAsync(StepCall step, CancellationToken stopping)

@@ -1,11 +1,9 @@
 using System.Text;
 using Actors.Commands;
 using Actors.Contracts;
-using Actors.Hosting;
 using Actors.Jobs;
 using Actors.Outbound;
 using Actors.Records;
-using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -13,7 +11,7 @@ namespace Actors.Sagas.Targets;
 
 /// <summary>Sends the commands of steps that call services outside of the cluster, or methods of the application.</summary>
 internal sealed class SagaParticipants(
-    OutboundCaller caller, SagaLimits limits, IOptions<SagaOptions> options, IServiceScopeFactory services, SettingsWarnings warnings)
+    OutboundCaller caller, SagaLimits limits, IOptions<SagaOptions> options, IServiceScopeFactory services)
 {
     internal SagaLimits Limits => limits;
 
@@ -51,9 +49,7 @@ internal sealed class SagaParticipants(
         if (isStruggling) breaker.Fail(entered, reply.RetryAfter, attempt.IsRetry);
         else breaker.Succeed(entered);
 
-        var response = new ServiceReply(reply, command, options.Value);
-        if (response.IsAssumedDone) warnings.Log(LegacySuccesses.WarningOf(attempt.Destination));
-        return response.Read();
+        return new ServiceReply(reply, command, options.Value).Read();
     }
 
     private static async Task<WrittenValue> InvokeAsync(SagaCommand command, IServiceProvider scope, CancellationToken cancellationToken)

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Actors.Commands;
 using Actors.Outbound;
 using Actors.Sagas.Definitions;
-using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
 
@@ -15,9 +14,6 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
 
     /// <summary>The fact of a refusal after which the saga may neither continue nor compensate.</summary>
     internal const string NeedsOperatorFact = "needsOperator";
-
-    /// <summary>The fact of a refusal that rests on the response's wording.</summary>
-    internal const string GuessFact = "guess";
 
     /// <summary>The fact of a response that the service has first given to another saga.</summary>
     internal const string ReplayFact = "replay";
@@ -39,9 +35,6 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     private readonly ReplySecrets _secrets = new(sent, sent.Attempt!.Values, options.Secrets.Values);
     private readonly JsonElement? _json = Parse(reply, sent.Attempt!.ResultUse);
 
-    /// <summary>Whether the response counts as done only by the rule of earlier releases.</summary>
-    internal bool IsAssumedDone => !IsInterrupted && IsDone && Verdict == BodyVerdict.Unexpected;
-
     private ReplyCodes Codes => field ??= new ReplyCodes(_request, _attempt.ListedCodes, _json, reply.IsSuccess);
 
     private bool IsInterrupted => reply.Fault is OutboundFault.TimedOut or OutboundFault.Disconnected;
@@ -62,16 +55,11 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         {
             if (!reply.IsSuccess) return BodyVerdict.Success;
             var hasBody = reply.Fault != OutboundFault.None || !string.IsNullOrWhiteSpace(reply.Text);
-            return Codes.Judge(hasBody, isDoneStatus: _request.DoneStatuses.Contains(reply.Status), options.HasSafeDefaults);
+            return Codes.Judge(hasBody, isDoneStatus: _request.DoneStatuses.Contains(reply.Status));
         }
     }
 
-    private bool IsDone => HasDoneStatus && Verdict switch
-    {
-        BodyVerdict.Success => true,
-        BodyVerdict.Unexpected => LegacySuccesses.Accepts(_request, reply.Text, options),
-        _ => false,
-    };
+    private bool IsDone => HasDoneStatus && Verdict == BodyVerdict.Success;
 
     private bool IsRefusedByService => HasFlag("Actors-Refused") || Codes.IsRefused;
 
@@ -84,12 +72,10 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
 
             // The wording is only needed where the conflict would otherwise count as done, or as the refusal of a first attempt.
             var staysInDoubt = _attempt.InDoubt && !IsDone;
-            if (staysInDoubt && !JudgesWording) return false;
+            if (staysInDoubt) return false;
             return ReplyWording.SaysInProgress(reply.Text, Code() is null ? null : _json);
         }
     }
-
-    private bool JudgesWording => !options.HasSafeDefaults || options.GuessRefusals;
 
     /// <summary>Whether the service complains about a key that it can have seen before.</summary>
     private bool IsAboutKey
@@ -112,7 +98,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
     {
         if (reply.IsUnsent) return Refuse(new Refusal(ActorsErrorCode.Unavailable, reply.Text));
         var readsCodes = _request.RefusalCodePath is not null || _request.DoneCodePath is not null;
-        var readsUsualCode = options.HasSafeDefaults && _request.RefusedCodes.Count > 0;
+        var readsUsualCode = _request.RefusedCodes.Count > 0;
         var needsOnlyStatus = _attempt.ResultUse == ResultUse.Discarded && !readsCodes && !readsUsualCode;
         if (reply.IsSuccess && IsDone && needsOnlyStatus) return Done("null");
         if (IsInterrupted) return ReadInterrupted();
@@ -132,7 +118,7 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
             409 or 422 => Refused(ActorsErrorCode.CommandRefused),
 
             // A decline refuses this attempt. Only a declaration can say that it also rules out an earlier one.
-            402 when options.HasSafeDefaults && !_attempt.InDoubt => Refused(ActorsErrorCode.CommandRefused),
+            402 when !_attempt.InDoubt => Refused(ActorsErrorCode.CommandRefused),
             _ => Refused(Codes.IsRefused ? ActorsErrorCode.CommandRefused : ActorsErrorCode.NotAllowed),
         };
     }
@@ -166,16 +152,11 @@ internal sealed class ServiceReply(OutboundReply reply, SagaCommand sent, SagaOp
         if (options.FinalConflictHosts.Contains(new Uri(sent.Key).IdnHost, StringComparer.OrdinalIgnoreCase)) return null;
         if (IsInProgress) return InProgress(_request.InProgressMax ?? ConflictInProgressMax, NeedsOperatorFact);
         if (IsDone || !_attempt.InDoubt) return null;
-        if (LegacyConflicts.GuessesRefusal(_request, reply.Status, Code(), options))
-        {
-            return Refuse(RefusalOf(ActorsErrorCode.CommandRefused).With(GuessFact, "true"));
-        }
 
         var remedy = "An earlier attempt may have been executed, so the call is retried until no attempts are left. "
             + $"If this {reply.Status} means that none was or will be, declare {DeclareConflict()} "
             + "add the host to Actors:Sagas:FinalConflictHosts.";
-        var reason = JudgesWording && Code() is { } own && LegacyConflicts.IsVague(own) ? own : $"http-{reply.Status}";
-        return Refuse(Doubt(reason, $"{Explain(ConflictLengthMax)} {remedy}"));
+        return Refuse(Doubt($"http-{reply.Status}", $"{Explain(ConflictLengthMax)} {remedy}"));
     }
 
     /// <summary>The service has the key from another request, which it may have executed.</summary>

@@ -104,7 +104,7 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     internal TimeSpan? LifetimeOf(SagaCommand command)
     {
         if (command.KeyLifetime is { } declared) return declared;
-        if (!Blueprint.Plan.HasSafeDefaults || !HasOutsideKey(command)) return null;
+        if (!HasOutsideKey(command)) return null;
 
         // A service that works on a request knows its key for as long as it may work.
         var isInProgress = State.InProgressSince?.ContainsKey(Step.Name) is true;
@@ -119,12 +119,10 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     /// <summary>Whether the request declares no lifetime of its key, and is so old that its target may have forgotten it.</summary>
     internal bool HasOldKey(SagaCommand command)
     {
-        if (Step.Class == SagaStepClass.Query || !HasOutsideKey(command)) return false;
+        if (Step.Class == SagaStepClass.Query) return false;
         if (command.KeyLifetime is not null) return false;
 
-        var age = Now - State.CallSince;
-        if (HasUnusualKeyHeader(command)) return age > UnusualKeyWarningAge;
-        return LifetimeOf(command) is null && age > UsualKeyLifetime;
+        return HasUnusualKeyHeader(command) && Now - State.CallSince > UnusualKeyWarningAge;
     }
 
     private static bool HasUnusualKeyHeader(SagaCommand command)

@@ -32,7 +32,6 @@ internal static class StepOutcomes
             RetryAfter = RetryAfter(refused.Refusal),
             WaitsForPermit = kind == FailureKind.HeldBack && refused.Refusal.Facts.ContainsKey(CallTurn.RateLimitFact),
             IsUndeclared = WasTurnedAway(refused.Refusal),
-            IsGuess = refused.Refusal.Facts.ContainsKey(ServiceReply.GuessFact),
         };
     }
 
@@ -86,7 +85,7 @@ internal static class StepOutcomes
     /// <summary>Such a status can come from a gateway or from an expired token, so it makes the saga stuck.</summary>
     private static bool NeedsDeclaration(Refusal refusal, string code, StepCall call)
     {
-        if (!call.Blueprint.Plan.HasSafeDefaults || call.Attempt.Undo) return false;
+        if (call.Attempt.Undo) return false;
         if (call.Kind != SagaCommand.HttpKind || refusal.Code != ActorsErrorCode.NotAllowed) return false;
         return !call.Step.Retry.RetriedCodes.Contains(code) && call.Step.ContinueOn?.Contains(code) is not true;
     }

@@ -92,8 +92,8 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         if (Drain?.TryBegin(command) is false) return Task.FromResult(HeldBack(StepDrain.Reason));
         if (!round.TryLeave(step)) return Task.FromResult(HeldBack(StepFailures.NotWanted));
 
-        var takesTurns = command.Kind == SagaCommand.MethodKind && step.Blueprint.Plan.HasSafeDefaults;
-        if (takesTurns && limits is not null) return CallMethodAsync(step, command, call, timeout, grant, stopping);
+        var takesTurns = command.Kind == SagaCommand.MethodKind && limits is not null;
+        if (takesTurns) return CallMethodAsync(step, command, call, timeout, grant, stopping);
         return CallAsync(command, call, timeout, method: null, grant, stopping);
     }
 
@@ -139,6 +139,14 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         }
     }
 
+    /// <summary>Waits for the reply, or until the saga gives up.</summary>
+    private static async Task<bool> IsGivenUpFirstAsync(Task reply, Task givenUp)
+    {
+        // WhenAny alone would learn of it through the thread pool, and so in no certain order with the grain's other work.
+        var noticed = givenUp.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Current);
+        return await Task.WhenAny(reply, noticed) == noticed;
+    }
+
     private static CommandReply WaitsFor(SagaCommand command) => CallTurn.AskAgain(command.RateLimit!);
 
     private static CommandReply.Refused Cancelled()
@@ -179,7 +187,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
                 var waiting = answer.WaitAsync(timeout, time, stopping);
 
                 // The saga still waits for the method, because only its end can tell whether there is something to undo.
-                if (method?.GivenUp is { } givenUp && await Task.WhenAny(waiting, givenUp) == givenUp) await abandoned.CancelAsync();
+                if (method?.GivenUp is { } givenUp && await IsGivenUpFirstAsync(waiting, givenUp)) await abandoned.CancelAsync();
                 var reply = await waiting;
                 var isAnswer = reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
                 if (isAnswer) grant?.Permit?.NoteAnswer();

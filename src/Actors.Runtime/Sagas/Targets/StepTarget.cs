@@ -52,14 +52,11 @@ internal enum DoubtRemedy
     /// <summary>Repeat the step, and send the undo only if the step has changed something.</summary>
     Repeat = 2,
 
-    /// <summary>Send the undo to its other host. If that has no receipt of the step, continue as for <see cref="Repeat"/>.</summary>
-    AskOtherHost = 3,
-
     /// <summary>Repeat the step until it is decided, and then send the undo in any case.</summary>
-    RepeatAndUndo = 4,
+    RepeatAndUndo = 3,
 
     /// <summary>
     /// Call the undo's method. If it refuses because it has no receipt of the step, continue as for <see cref="Repeat"/>.
     /// </summary>
-    AskMethod = 5,
+    AskMethod = 4,
 }

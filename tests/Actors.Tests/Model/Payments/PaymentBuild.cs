@@ -11,9 +11,6 @@ internal sealed record PaymentBuild(string Url, int Version = 1, int Body = 0, i
     /// <summary>Only a move of the clock reaches it, however busy the machine is.</summary>
     internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Whether the host has the defaults of 0.6, so that a request need not declare how long its key lasts.</summary>
-    internal bool HasSafeDefaults { get; init; }
-
     /// <summary>A charge. Without a key, it has the generated one.</summary>
     internal HttpCommand Charge(string reference, object amount, string? key)
         => Request("charges", new { Reference = reference, Amount = amount, Layout = Body }, key) with

@@ -82,7 +82,7 @@ internal static class PaymentClasses
                 .Do(x => Plain(build.Charge($"{x.Id}-shipping", x.Input.Amount, $"{x.Id}-shipping")))
                 .Timeout(PaymentBuild.Timeout));
 
-        private HttpCommand Plain(HttpCommand request) => build.HasSafeDefaults ? request with { KeyLifetime = null } : request;
+        private static HttpCommand Plain(HttpCommand request) => request with { KeyLifetime = null };
     }
 
     [Saga("class-payouts", RetentionDays = 400)]

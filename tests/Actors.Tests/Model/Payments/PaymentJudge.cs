@@ -58,9 +58,9 @@ internal sealed class PaymentJudge(PaymentWorld world)
         if (HasGivenUpWithoutReason(payment, saga)) yield return $"No fault makes the {kind} saga compensate that declares no attempts";
     }
 
-    private bool HasGivenUpWithoutReason(Payment payment, SagaDescription saga)
+    private static bool HasGivenUpWithoutReason(Payment payment, SagaDescription saga)
     {
-        if (!world.Build.HasSafeDefaults || payment.Definition != PaymentClasses.PlainOrderName) return false;
+        if (payment.Definition != PaymentClasses.PlainOrderName) return false;
         return saga.Cause?.Code is not (null or SagaErrorCodes.Cancelled or PaymentBuild.Declined);
     }
 

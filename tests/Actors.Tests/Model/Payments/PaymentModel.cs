@@ -1,15 +1,14 @@
 namespace Actors.Tests.Model.Payments;
 
 /// <summary>Histories of sagas that move money. They have their own world, because the other features do not model restores.</summary>
-/// <param name="defaults">The release whose defaults the host selects.</param>
-internal sealed class PaymentModel(string defaults)
+internal sealed class PaymentModel()
     : HistoryModel(WorldName, Draw([.. StepAttribute.StepsOf(typeof(PaymentSteps))], lackingMax: 4, subjects: 60))
 {
     internal const string WorldName = "payments";
 
     internal override async Task<List<Violation>> RunAsync(IEnumerable<Step> history)
     {
-        await using var world = await PaymentWorld.StartAsync(defaults);
+        await using var world = await PaymentWorld.StartAsync();
         var (steps, judge) = (new PaymentSteps(world), new PaymentJudge(world));
         try
         {

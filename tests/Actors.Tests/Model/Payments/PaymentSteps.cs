@@ -34,7 +34,7 @@ internal sealed class PaymentSteps(PaymentWorld world)
     [Step(2)]
     internal Task StartPlainOrders(int subject, int choice) => StartAsync(Payment.Order, "plain-order", subject * 2, choice);
 
-    /// <summary>More requests are lost than the released defaults have attempts.</summary>
+    /// <summary>More requests are lost than <see cref="Actors.Sagas.SagaRetry.Brief"/> has attempts.</summary>
     [Step]
     internal Task StartInOutage(int subject, int choice) => StartPlainOrderAsync([.. Enumerable.Repeat(PaymentFault.LostRequest, 12)]);
 

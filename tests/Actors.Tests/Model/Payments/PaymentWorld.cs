@@ -17,14 +17,11 @@ internal sealed class PaymentWorld : IAsyncDisposable
     private ActorsTestHost _host = null!;
     private Action? _whileDown;
 
-    private PaymentWorld(TestPaymentProvider provider, string defaults)
+    private PaymentWorld(TestPaymentProvider provider)
     {
-        (Provider, Defaults) = (provider, defaults);
-        Build = new PaymentBuild(provider.Url) { HasSafeDefaults = defaults == "0.6" };
+        Provider = provider;
+        Build = new PaymentBuild(provider.Url);
     }
-
-    /// <summary>The release whose defaults the host selects.</summary>
-    internal string Defaults { get; }
 
     internal TestPaymentProvider Provider { get; }
 
@@ -46,9 +43,9 @@ internal sealed class PaymentWorld : IAsyncDisposable
 
     private TestClock Clock => (TestClock)_host.Services.GetRequiredService<TimeProvider>();
 
-    internal static async Task<PaymentWorld> StartAsync(string defaults)
+    internal static async Task<PaymentWorld> StartAsync()
     {
-        var world = new PaymentWorld(await TestPaymentProvider.StartAsync(), defaults);
+        var world = new PaymentWorld(await TestPaymentProvider.StartAsync());
         world._host = await ActorsTestHost.StartAsync(world.Configure, world.ConfigureSilo);
         return world;
     }
@@ -158,7 +155,7 @@ internal sealed class PaymentWorld : IAsyncDisposable
     private void Configure(ActorsBuilder actors)
     {
         Interlocked.Exchange(ref _whileDown, null)?.Invoke();
-        actors.UseDefaults(Defaults).UseSqlite(Store.Live);
+        actors.UseSqlite(Store.Live);
         actors.Services.AddSingleton(Build);
         actors.Services.AddSingleton<ILoggerProvider>(new BreachLog(Breaches.Enqueue));
         PaymentClasses.AddTo(actors);
@@ -166,7 +163,6 @@ internal sealed class PaymentWorld : IAsyncDisposable
 
     private void ConfigureSilo(ISiloBuilder silo)
     {
-        silo.Configuration["Actors:Sagas:GuessRefusals"] = "false";
         silo.Configuration["Actors:Sagas:TakeOversMax"] = "1000";
         Provider.ConfigureSilo(silo);
         Tap.AddTo(silo.Services);

@@ -73,7 +73,7 @@ public sealed class ChildAnswerTests
     [Fact]
     public void A_class_leaves_an_input_that_the_previous_release_has_refused_to_a_later_build()
     {
-        var blueprint = new FamilyHost.Party().ToBlueprint().WithSuiteDefaults();
+        var blueprint = new FamilyHost.Party().ToBlueprint().WithDefaultRetries();
         var call = new StepCall("1", blueprint, SagaRows.Calling(0), Attempt: default, Now: default);
         var reply = new CommandReply.Refused(new Refusal(ActorsErrorCode.InvalidRequest, "The member 'note' is unknown."));
 

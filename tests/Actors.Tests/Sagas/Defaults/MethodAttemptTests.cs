@@ -5,7 +5,7 @@ using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>With the defaults of 0.6, the attempts of a method take turns, and its token tells it when to stop.</summary>
+/// <summary>The attempts of a method take turns, and its token tells it when to stop.</summary>
 [Collection(nameof(ScriptedHost))]
 public sealed class MethodAttemptTests(ScriptedHost host)
 {

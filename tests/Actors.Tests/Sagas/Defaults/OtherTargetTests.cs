@@ -4,7 +4,7 @@ using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>With the defaults of 0.6, another service is not trusted to know whether a step in doubt has run.</summary>
+/// <summary>Another service is not trusted to know whether a step in doubt has run.</summary>
 [Collection(nameof(ScriptedHost))]
 public sealed class OtherTargetTests(ScriptedHost host)
 {

@@ -4,7 +4,7 @@ using static Actors.Tests.Sagas.Till;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>With the defaults of 0.6, only a refusal, a cancellation, a deadline or declared attempts make a saga compensate.</summary>
+/// <summary>Only a refusal, a cancellation, a deadline or declared attempts make a saga compensate.</summary>
 [Collection(nameof(ScriptedHost))]
 public sealed class OutageTests(ScriptedHost host)
 {
@@ -152,6 +152,20 @@ public sealed class OutageTests(ScriptedHost host)
 
         Assert.Equal(expected, found.Status);
         Assert.Equal(expected == SagaStatus.Stuck, found.Error!.Detail.Contains("refused statuses", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(402, "", "")]
+    [InlineData(200, "{'code':'declined'}", ",'refusedCodes':['declined']")]
+    public async Task A_declined_payment_is_compensated(int status, string body, string declared)
+    {
+        const string Hold = "{'name':'hold','do':{'url':'SERVICE/hold'},'undo':{'url':'SERVICE/free'}}";
+        var pay = $"{{'name':'pay','class':'pivot','do':{{'url':'SERVICE/pay'{declared}}}}}";
+        await using var till = await OpenAsync(host, $"{Hold},{pay}");
+        till.Answer((200, "{}"), (status, body));
+
+        Assert.Equal(SagaStatus.Compensated, (await EndAsync(await till.StartAsync())).Status);
+        Assert.Equal(["/hold", "/pay", "/free"], till.Paths);
     }
 
     [Fact]

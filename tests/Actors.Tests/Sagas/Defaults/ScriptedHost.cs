@@ -201,14 +201,5 @@ public class ScriptedHost : MoneyHost
     }
 }
 
-/// <summary>A node that selects no defaults, and so has those of 0.5.</summary>
-public sealed class EarlierHost : ScriptedHost
-{
-    private protected override (string Name, string Value)[] Options => [.. base.Options, ("Actors:Defaults", "")];
-}
-
-[CollectionDefinition(nameof(EarlierHost))]
-public sealed class EarlierHostUsers : ICollectionFixture<EarlierHost>;
-
 [CollectionDefinition(nameof(ScriptedHost))]
 public sealed class ScriptedHostUsers : ICollectionFixture<ScriptedHost>;

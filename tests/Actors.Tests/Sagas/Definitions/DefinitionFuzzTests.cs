@@ -89,7 +89,7 @@ public sealed class DefinitionFuzzTests
     }
 
     private static JsonBlueprint Read(string document)
-        => DefinitionReader.Read("test", 1, document, new Dictionary<string, string> { ["key"] = "k-1" }).WithSuiteDefaults();
+        => DefinitionReader.Read("test", 1, document, new Dictionary<string, string> { ["key"] = "k-1" }).WithDefaultRetries();
 
     private static void Use(string document) => AssertWorksOrRefuses(() => Run(Read(document), Input));
 

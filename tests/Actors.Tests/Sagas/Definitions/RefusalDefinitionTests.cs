@@ -49,9 +49,9 @@ public sealed class RefusalDefinitionTests
 
     internal static SagaBlueprint Read(string steps) => DefinitionReader.Read(
         "bill", version: 1, $"{{'input':{{'list':'array?'}},'steps':[{steps}]}}".Replace('\'', '"'), new Dictionary<string, string>())
-        .WithSuiteDefaults();
+        .WithDefaultRetries();
 
     private static SagaBlueprint Build(Action<SagaStepBuilder<Order>> more) => new SagaBuilder<Order>()
         .Pivot("pay", step => more(step.Do(_ => HttpCommand.Post("https://a.example/"))))
-        .ToBlueprint(new SagaAttribute("bill")).WithSuiteDefaults();
+        .ToBlueprint(new SagaAttribute("bill")).WithDefaultRetries();
 }

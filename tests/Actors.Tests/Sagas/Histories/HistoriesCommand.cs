@@ -15,18 +15,13 @@ internal static class HistoriesCommand
         var against = new Option<FileInfo>("--against") { Description = "The Actors.Tests.dll of the build to compare with." };
         var record = new Option<FileInfo>("--record") { Description = "Writes the other build's lines on which both agree to this file." };
         var judge = new Option<bool>("--judge") { Description = "Checks the effects of this build against the books of its targets." };
-        var defaults = new Option<string>(OtherBuild.DefaultsOption)
-        {
-            Description = "The Actors:Defaults of the sagas, in both builds.",
-            DefaultValueFactory = _ => "0.6",
-        };
         var serve = new Option<bool>(OtherBuild.ServeOption) { Hidden = true };
         against.AcceptExistingOnly();
 
-        var command = new RootCommand("Runs seeded histories of sagas.") { seed, count, steps, against, record, judge, defaults, serve };
+        var command = new RootCommand("Runs seeded histories of sagas.") { seed, count, steps, against, record, judge, serve };
         command.SetAction(async (parsed, _) =>
         {
-            await using var host = await HistoryHost.StartAsync(parsed.GetRequiredValue(defaults));
+            await using var host = await HistoryHost.StartAsync();
             var seeds = Enumerable.Range(parsed.GetValue(seed), parsed.GetValue(count));
             if (parsed.GetValue(against) is { } other) return Compare(host, other, seeds, parsed.GetValue(record));
             if (parsed.GetValue(judge)) return Judge(host, seeds);
@@ -48,7 +43,7 @@ internal static class HistoriesCommand
 
     private static int Compare(HistoryHost host, FileInfo assembly, IEnumerable<int> seeds, FileInfo? recording)
     {
-        using var other = new OtherBuild(assembly, host.Defaults);
+        using var other = new OtherBuild(assembly);
         using var recorded = recording is null ? TextWriter.Null : RecordedHistories.Create(recording.FullName);
         var comparison = new HistoryComparison(host, other);
         foreach (var seed in seeds) RecordedHistories.Write(recorded, comparison.Add(seed));

@@ -10,7 +10,7 @@ using Orleans.Configuration;
 namespace Actors.Tests.Sagas.Histories;
 
 /// <summary>Has the services that all histories share, such as the definitions. No saga runs in its silo.</summary>
-internal sealed class HistoryHost(ActorsTestHost host, RecordStore unusedStore, string defaults) : IAsyncDisposable
+internal sealed class HistoryHost(ActorsTestHost host, RecordStore unusedStore) : IAsyncDisposable
 {
     internal IServiceProvider Services => host.Services;
 
@@ -19,14 +19,12 @@ internal sealed class HistoryHost(ActorsTestHost host, RecordStore unusedStore, 
 
     internal RecordType<SagaState> RecordType => Services.GetRequiredService<SagaRegistry>().RecordType;
 
-    internal string Defaults => defaults;
-
-    internal static async Task<HistoryHost> StartAsync(string defaults)
+    internal static async Task<HistoryHost> StartAsync()
     {
         var store = new RecordStore([new MemoryDatabase(TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
         await store.MigrateAsync(CancellationToken.None);
-        var host = await ActorsTestHost.StartAsync(HistorySagas.AddTo, silo => Configure(silo, defaults));
-        return new HistoryHost(host, store, defaults);
+        var host = await ActorsTestHost.StartAsync(HistorySagas.AddTo, Configure);
+        return new HistoryHost(host, store);
     }
 
     public async ValueTask DisposeAsync()
@@ -35,11 +33,8 @@ internal sealed class HistoryHost(ActorsTestHost host, RecordStore unusedStore, 
         await unusedStore.DisposeAsync();
     }
 
-    private static void Configure(ISiloBuilder silo, string defaults)
+    private static void Configure(ISiloBuilder silo)
     {
-        // This folder must also compile with 0.5.0, which has no UseDefaults.
-        silo.Configuration["Actors:Defaults"] = defaults;
-
         // With an age of its own, a saga that has ended sets no timer of Orleans.
         silo.Configure<GrainCollectionOptions>(collection => collection.CollectionAge = TimeSpan.FromHours(1));
         silo.Configure<SagaOptions>(sagas => sagas.TakeOversMax = 3);

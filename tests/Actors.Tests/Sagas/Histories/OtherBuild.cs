@@ -5,13 +5,12 @@ using System.Text;
 namespace Actors.Tests.Sagas.Histories;
 
 /// <summary>Runs histories in a process of another build. A question is a line with a seed and a number of steps.</summary>
-internal sealed class OtherBuild(FileInfo assembly, string defaults) : IDisposable
+internal sealed class OtherBuild(FileInfo assembly) : IDisposable
 {
     internal const string ServeOption = "--serve";
-    internal const string DefaultsOption = "--defaults";
 
     private readonly Process _process = Process.Start(
-        new ProcessStartInfo("dotnet", [assembly.FullName, HistoriesCommand.Argument, ServeOption, DefaultsOption, defaults])
+        new ProcessStartInfo("dotnet", [assembly.FullName, HistoriesCommand.Argument, ServeOption])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

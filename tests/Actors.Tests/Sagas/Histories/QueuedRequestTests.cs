@@ -5,7 +5,7 @@ using Actors.Storage;
 namespace Actors.Tests.Sagas.Histories;
 
 /// <summary>Short histories that are written by hand, for the arguments in the README of <c>Sagas/Execution</c>.</summary>
-public sealed class QueuedRequestTests(CurrentHistoryHost shared) : IClassFixture<CurrentHistoryHost>
+public sealed class QueuedRequestTests(SharedHistoryHost shared) : IClassFixture<SharedHistoryHost>
 {
     [Fact]
     public Task Cancelling_a_saga_with_only_a_queued_request_takes_one_commit() => RunAsync("purchase", scene =>

@@ -11,8 +11,7 @@ internal static class SagaRows
 
     private static readonly SagaRetry Twice = new() { Attempts = 2 };
 
-    /// <summary><see cref="Plan"/> with the defaults of 0.5.</summary>
-    internal static SagaPlan EarlierPlan { get; } = SagaPlan.Create(
+    private static readonly SagaPlan Declared = SagaPlan.Create(
         new SagaAttribute("order"),
         deadline: null,
         [
@@ -22,7 +21,7 @@ internal static class SagaRows
         ]);
 
     /// <summary>A step that can be undone, the pivot, and a step after it.</summary>
-    internal static SagaPlan Plan { get; } = DefaultRetries.MakeSafe(EarlierPlan, shortensOutages: false);
+    internal static SagaPlan Plan { get; } = DefaultRetries.Complete(Declared, shortensOutages: false);
 
     /// <summary>A saga that calls a step, and has done those before it.</summary>
     internal static SagaState Calling(int step) => new()

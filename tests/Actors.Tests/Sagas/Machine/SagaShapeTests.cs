@@ -243,7 +243,7 @@ public sealed class SagaShapeTests
 
     private void Start(Action<SagaBuilder<Order>>? build = null)
     {
-        if (build is not null) _plan = new Custom(build).ToBlueprint().WithSuiteDefaults().Plan;
+        if (build is not null) _plan = new Custom(build).ToBlueprint().WithDefaultRetries().Plan;
         Apply(SagaMachine.Start(Context with { Image = default }, new StartSaga { Input = "{}" }, "h", new(Nonce: 1)));
     }
 

@@ -117,23 +117,14 @@ public sealed partial class SagaTableTests
     }
 
     [Theory]
-    [InlineData("0.6", 199, 9)]
-    [InlineData("0.6", 200, 10)]
-    [InlineData("0.5", 59, 9)]
-    [InlineData("0.5", 60, 10)]
-    public void An_outage_does_not_end_a_retry_of_days(string defaults, int number, int row)
+    [InlineData(199, 9)]
+    [InlineData(200, 10)]
+    public void An_outage_does_not_end_a_retry_of_days(int number, int row)
     {
-        var plan = (defaults == "0.5" ? EarlierPlan : Plan).With(Hold, step => step with { Retry = ForDays });
+        var plan = Plan.With(Hold, step => step with { Retry = ForDays });
         var attempt = new SagaAttempt(Hold, Undo: false, number, InDoubt: false);
         Assert.Equal(Drawn[row], SagaTable.Decide(Calling(Hold), plan, attempt, Outcome("Transient")));
     }
-
-    [Theory]
-    [InlineData("Invalid")]
-    [InlineData("Undecidable")]
-    [InlineData("Undeclared")]
-    public void With_the_defaults_of_0_5_a_mishap_makes_a_saga_compensate(string outcome)
-        => Assert.Equal(Drawn[15], Decide(Calling(Hold), EarlierPlan, Hold, outcome));
 
     private static SagaMove Decide(SagaState saga, SagaPlan plan, int step, string outcome)
         => SagaTable.Decide(saga, plan, new SagaAttempt(step, Undo: false, 1, InDoubt: false), Outcome(outcome));

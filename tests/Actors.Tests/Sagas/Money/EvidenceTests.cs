@@ -5,7 +5,7 @@ using static Actors.Tests.Sagas.Till;
 namespace Actors.Tests.Sagas;
 
 /// <summary>A doubt ends only by evidence.</summary>
-public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClassFixture<MoneyHost>, IClassFixture<GuessingHost>
+public sealed class EvidenceTests(MoneyHost host) : IClassFixture<MoneyHost>
 {
     private const string KeyReused = "{'error':{'type':'idempotency_error','message':'The key was used with other parameters.'}}";
 
@@ -83,7 +83,7 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
     [InlineData(422)]
     public async Task An_own_key_that_the_service_already_has_is_no_refusal(int status)
     {
-        await using var till = await OpenAsync(guessing, Pay(",'headers':{'Idempotency-Key':'pay-{{id}}'}"));
+        await using var till = await OpenAsync(host, Pay(",'headers':{'Idempotency-Key':'pay-{{id}}'}"));
         till.Answer((status, KeyReused));
 
         var saga = await ServiceSaga.RestAsync(await till.StartAsync());
@@ -123,23 +123,6 @@ public sealed class EvidenceTests(MoneyHost host, GuessingHost guessing) : IClas
         Assert.Equal((SagaStatus.Stuck, "key-taken"), await EndAsync(saga));
         var bulk = new BulkRules(SagaVerb.Retry, NamesRestored: true, NamesRefused: true);
         Assert.Equal(BulkSkip.KeyTaken, bulk.Check(await saga.DescribeAsync(Cancel)));
-    }
-
-    [Theory]
-    [InlineData(409, "{'code':'no-rooms'}", "", true)]
-    [InlineData(422, "", "", true)]
-    [InlineData(409, "{'code':'no-rooms'}", ",'refusedCodes':['no-rooms']", false)]
-    public async Task A_guess_that_decides_shows_in_the_tags_and_the_history(int status, string body, string more, bool isGuess)
-    {
-        await using var till = await OpenAsync(guessing, Pay(more));
-        till.Answer((504, ""), (status, body));
-        var handle = await till.StartAsync();
-
-        var saga = await ServiceSaga.RestAsync(handle);
-
-        Assert.Equal(SagaStatus.Compensated, saga.Status);
-        Assert.Equal(isGuess, saga.Tags.Contains(SagaRules.GuessedTag));
-        Assert.Equal(isGuess, (await handle.HistoryAsync(Cancel)).Any(entry => entry.Outcome == "guessed"));
     }
 
     [Theory]

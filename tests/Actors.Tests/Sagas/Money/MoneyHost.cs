@@ -120,9 +120,3 @@ public class MoneyHost : IAsyncLifetime
         internal Task CancelAsync(string id) => Task.FromResult(Bookings.TryRemove(id, out _));
     }
 }
-
-/// <summary>A node with the defaults of 0.5, which guess refusals.</summary>
-public sealed class GuessingHost : MoneyHost
-{
-    private protected override (string Name, string Value)[] Options => [("Actors:Defaults", "0.5")];
-}

@@ -64,7 +64,7 @@ public sealed class IdempotencyKeyTests
         var request = HttpCommand.Post("https://a.example/");
         var blueprint = new SagaBuilder<Order>()
             .Compensatable("pay", step => step.Do(_ => withKey(request)).Undo(_ => isShared ? withKey(request) : request))
-            .ToBlueprint(new SagaAttribute("bill")).WithSuiteDefaults();
+            .ToBlueprint(new SagaAttribute("bill")).WithDefaultRetries();
         var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
         var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64())) { OwnKeys = ownKeys };

@@ -48,7 +48,7 @@ public sealed class KeyHeaderTests
         var blueprint = new SagaBuilder<Order>()
             .Pivot("pay", step => step.Do(_ => Keyed))
             .Retriable("tip", step => step.Do(_ => Keyed))
-            .ToBlueprint(new SagaAttribute("bill")).WithSuiteDefaults();
+            .ToBlueprint(new SagaAttribute("bill")).WithDefaultRetries();
 
         Assert.Equal(SagaErrorCodes.InvalidKey, SharedKeys.CheckStart("1", blueprint, ActorsJson.Write(SagaWorld.Input))?.Reason);
     }
@@ -107,7 +107,7 @@ public sealed class KeyHeaderTests
     {
         var blueprint = new SagaBuilder<Order>()
             .Compensatable("pay", step => step.Do(_ => request).Undo(_ => undo ?? Plain))
-            .ToBlueprint(new SagaAttribute("bill")).WithSuiteDefaults();
+            .ToBlueprint(new SagaAttribute("bill")).WithDefaultRetries();
         var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
         var origin = new SagaOrigin(SagaNonces.From(1)) { OwnKeys = ownKeys };

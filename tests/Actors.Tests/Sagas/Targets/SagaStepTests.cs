@@ -43,16 +43,6 @@ public abstract class SagaStepTests : IAsyncLifetime
         Assert.Empty(await EffectsAsync());
     }
 
-    [Fact]
-    public async Task An_undo_in_doubt_is_not_skipped_if_another_host_may_have_the_receipt()
-    {
-        var (status, body) = await SendAsync("undo", "cancelled", undoes: "do", inDoubt: true, hasOtherHost: true);
-        Assert.Equal(424, status);
-        Assert.Contains("\"code\":\"no-receipt\"", body, StringComparison.Ordinal);
-        await SendAsync("undo", "cancelled", undoes: "do");
-        Assert.Equal(["cancelled"], await EffectsAsync());
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -80,16 +70,14 @@ public abstract class SagaStepTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, false, false)]
-    [InlineData(true, true, false)]
-    [InlineData(true, true, true)]
-    [InlineData(false, false, false)]
-    public async Task Undos_with_different_keys_undo_a_step_once(bool hasReceipt, bool inDoubt, bool hasOtherHost)
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task Undos_with_different_keys_undo_a_step_once(bool hasReceipt, bool inDoubt)
     {
         if (hasReceipt) await SendAsync("do", "debited");
 
-        var replies = await Task.WhenAll(Enumerable.Range(1, 8).Select(
-            i => SendAsync($"undo-{i}", "refunded", undoes: "do", inDoubt, hasOtherHost: hasOtherHost)));
+        var replies = await Task.WhenAll(Enumerable.Range(1, 8).Select(i => SendAsync($"undo-{i}", "refunded", undoes: "do", inDoubt)));
 
         Assert.All(replies, reply => Assert.Equal(200, reply.Status));
         Assert.Single(await EffectsAsync(), "refunded");
@@ -177,14 +165,13 @@ public abstract class SagaStepTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(409, false)]
-    [InlineData(422, false)]
-    [InlineData(409, true)]
-    public async Task An_undo_in_doubt_changes_nothing_after_a_stored_refusal(int status, bool hasOtherHost)
+    [InlineData(409)]
+    [InlineData(422)]
+    public async Task An_undo_in_doubt_changes_nothing_after_a_stored_refusal(int status)
     {
         var refused = await SendAsync("do", "debited", status: status, isPivot: true);
 
-        var undone = await SendAsync("undo", "refunded", undoes: "do", inDoubt: true, hasOtherHost: hasOtherHost);
+        var undone = await SendAsync("undo", "refunded", undoes: "do", inDoubt: true);
 
         Assert.Equal(200, undone.Status);
         Assert.Equal(refused, await SendAsync("do", "debited", isPivot: true));
@@ -192,16 +179,14 @@ public abstract class SagaStepTests : IAsyncLifetime
     }
 
     /// <summary>Two sagas can share the own key of a step, and each generates another key for its undo.</summary>
-    [Theory]
-    [InlineData(false, 200)]
-    [InlineData(true, 424)]
-    public async Task An_undo_in_doubt_changes_nothing_after_another_undo_has_barred_the_step(bool hasOtherHost, int expected)
+    [Fact]
+    public async Task An_undo_in_doubt_changes_nothing_after_another_undo_has_barred_the_step()
     {
         await SendAsync("undo", "refunded", undoes: "do", inDoubt: true);
 
-        var second = await SendAsync("other-undo", "refunded", undoes: "do", inDoubt: true, hasOtherHost: hasOtherHost);
+        var second = await SendAsync("other-undo", "refunded", undoes: "do", inDoubt: true);
 
-        Assert.Equal(expected, second.Status);
+        Assert.Equal(200, second.Status);
         Assert.Empty(await EffectsAsync());
     }
 
@@ -317,13 +302,12 @@ public abstract class SagaStepTests : IAsyncLifetime
 
     private async Task<(int Status, string Body)> SendAsync(
         string id, string effect, string? undoes = null, bool inDoubt = false, int status = 200, int value = 0, bool isPivot = false,
-        bool hasOtherHost = false, Func<Task>? duringWork = null)
+        Func<Task>? duringWork = null)
     {
         using var body = new MemoryStream();
         var http = new DefaultHttpContext { RequestServices = Services, Response = { Body = body } };
         http.Request.Headers["Idempotency-Key"] = id;
         if (undoes is not null) http.Request.Headers["Actors-Undoes"] = undoes;
-        if (hasOtherHost) http.Request.Headers["Actors-Other-Host"] = "true";
         if (isPivot) http.Request.Headers["Actors-Pivot"] = "true";
         if (inDoubt) http.Request.Headers["Actors-In-Doubt"] = "true";
         await using var connection = Connect();

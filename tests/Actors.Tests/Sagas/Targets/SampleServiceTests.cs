@@ -53,23 +53,14 @@ public sealed class SampleServiceTests : IAsyncLifetime
         Assert.Equal(1, await CountBookingsAsync());
     }
 
-    [Fact]
-    public async Task A_barred_step_may_have_run_on_another_host()
-    {
-        await SendAsync("undo", undoes: "do", inDoubt: true);
-
-        Assert.Equal("424 no-receipt", await SendAsync("other-undo", undoes: "do", inDoubt: true, hasOtherHost: true));
-    }
-
     private async Task<int> CountBookingsAsync() => (await _http.GetFromJsonAsync<JsonElement>(Booking, Cancel)).GetArrayLength();
 
-    private async Task<string> SendAsync(string key, string? undoes = null, bool inDoubt = false, bool hasOtherHost = false)
+    private async Task<string> SendAsync(string key, string? undoes = null, bool inDoubt = false)
     {
         using var request = new HttpRequestMessage(HttpMethod.Put, Booking) { Content = new StringContent("{}") };
         request.Headers.Add("Idempotency-Key", key);
         if (undoes is not null) request.Headers.Add("Actors-Undoes", undoes);
         if (inDoubt) request.Headers.Add("Actors-In-Doubt", "true");
-        if (hasOtherHost) request.Headers.Add("Actors-Other-Host", "true");
 
         using var response = await _http.SendAsync(request, Cancel);
         var body = await response.Content.ReadFromJsonAsync<Dictionary<string, string>>(Cancel);

@@ -60,24 +60,18 @@ public sealed class ServiceReplyTests
     [InlineData(204, "", Unexpected)]
     [InlineData(202, "{'status':'succeeded'}", "doubt under-way")]
     [InlineData(500, "{'status':'succeeded'}", "doubt http-500")]
-    public void Only_a_declared_success_is_done_for_steps_and_undos_with_all_defaults(int status, string body, string expected)
+    public void Only_a_declared_success_is_done_for_steps_and_undos(int status, string body, string expected)
     {
-        foreach (var attempt in new[] { First, Repeat, Undo })
-        {
-            Assert.Equal(expected, Read(Declared, attempt, status, body));
-            Assert.Equal(expected, Read(Declared, attempt, status, body, isSafe: false));
-        }
+        foreach (var attempt in new[] { First, Repeat, Undo }) Assert.Equal(expected, Read(Declared, attempt, status, body));
     }
 
     [Fact]
     public void A_status_that_is_listed_as_done_needs_no_body()
         => Assert.Equal(Done, Read(Declared with { DoneStatuses = [204] }, Undo, 204, ""));
 
-    [Theory]
-    [InlineData(true, "refused failed")]
-    [InlineData(false, Done)]
-    public void A_refused_code_counts_in_a_200_without_a_path(bool isSafe, string expected)
-        => Assert.Equal(expected, Read(Plain with { RefusedCodes = ["failed"] }, First, 200, "{'code':'failed'}", isSafe));
+    [Fact]
+    public void A_refused_code_counts_in_a_200_without_a_path()
+        => Assert.Equal("refused failed", Read(Plain with { RefusedCodes = ["failed"] }, First, 200, "{'code':'failed'}"));
 
     [Fact]
     public void An_undo_without_a_path_for_refusals_needs_its_success_too()
@@ -96,27 +90,17 @@ public sealed class ServiceReplyTests
     }
 
     [Theory]
-    [InlineData("{'id':'c1'}", Done, Done)]
-    [InlineData("{'error':null}", Done, Done)]
-    [InlineData("{'error':{'code':''}}", Done, Done)]
-    [InlineData("", Done, Done)]
-    [InlineData("{'error':{'code':'insufficient_funds'}}", Unexpected, Done)]
-    [InlineData("OK", Unexpected, Done)]
-    [InlineData(Page, Unexpected, Unexpected)]
-    public void A_request_that_only_locates_its_refusals_needs_a_body_without_a_code(string body, string safe, string released)
+    [InlineData("{'id':'c1'}", Done)]
+    [InlineData("{'error':null}", Done)]
+    [InlineData("{'error':{'code':''}}", Done)]
+    [InlineData("", Done)]
+    [InlineData("{'error':{'code':'insufficient_funds'}}", Unexpected)]
+    [InlineData("OK", Unexpected)]
+    [InlineData(Page, Unexpected)]
+    public void A_request_that_only_locates_its_refusals_needs_a_body_without_a_code(string body, string expected)
     {
-        foreach (var attempt in new[] { First, Undo })
-        {
-            Assert.Equal(safe, Read(WithErrors, attempt, 200, body));
-            Assert.Equal(released, Read(WithErrors, attempt, 200, body, isSafe: false));
-        }
+        foreach (var attempt in new[] { First, Undo }) Assert.Equal(expected, Read(WithErrors, attempt, 200, body));
     }
-
-    [Theory]
-    [InlineData("{'error':{'code':'insufficient_funds'}}", true)]
-    [InlineData("{'id':'c1'}", false)]
-    public void A_success_that_rests_on_the_rule_of_earlier_releases_is_announced(string body, bool isAssumed)
-        => Assert.Equal(isAssumed, ReplyOf(WithErrors, First, 200, body, isSafe: false).IsAssumedDone);
 
     [Fact]
     public void A_declared_status_accepts_a_body_that_is_no_JSON()
@@ -149,27 +133,17 @@ public sealed class ServiceReplyTests
     public void Wording_keeps_the_key_of_an_earlier_saga_from_counting_as_refused(int status, string expected)
         => Assert.Equal(expected, Read(Plain, First with { HasStableKey = true }, status, InUse));
 
-    [Theory]
-    [InlineData(true, ActorsErrorCode.CommandRefused)]
-    [InlineData(false, ActorsErrorCode.OutcomeUnknown)]
-    public void With_the_defaults_of_0_5_a_setting_turns_the_guess_off(bool guesses, ActorsErrorCode expected)
-    {
-        var reply = ReplyOf(Plain, Repeat, 409, "{'code':'no-rooms'}", isSafe: false, guesses).Read();
-
-        Assert.Equal(expected, Assert.IsType<CommandReply.Refused>(reply).Refusal.Code);
-    }
-
-    private static ServiceReply ReplyOf(HttpCommand request, HttpAttempt attempt, int status, string body, bool isSafe, bool guesses = true)
+    private static ServiceReply ReplyOf(HttpCommand request, HttpAttempt attempt, int status, string body)
     {
         using var response = new HttpResponseMessage();
         var reply = new OutboundReply(status, body.Replace('\'', '"')) { Headers = response.Headers };
         var sent = new SagaCommand(SagaCommand.HttpKind, request.Address, request.Method, "") { Http = request, Attempt = attempt };
-        return new ServiceReply(reply, sent, new SagaOptions { HasSafeDefaults = isSafe, GuessRefusals = guesses && !isSafe });
+        return new ServiceReply(reply, sent, new SagaOptions());
     }
 
-    private static string Read(HttpCommand request, HttpAttempt attempt, int status, string body, bool isSafe = true)
+    private static string Read(HttpCommand request, HttpAttempt attempt, int status, string body)
     {
-        if (ReplyOf(request, attempt, status, body, isSafe).Read() is not CommandReply.Refused { Refusal: var refusal }) return Done;
+        if (ReplyOf(request, attempt, status, body).Read() is not CommandReply.Refused { Refusal: var refusal }) return Done;
 
         return refusal.Code switch
         {

@@ -1,4 +1,3 @@
-using Actors.Hosting;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using static Actors.Tests.Sagas.WaitHost;
@@ -13,45 +12,36 @@ public sealed class SharedSignalTests
     [Theory]
     [InlineData(typeof(TwoApprovals))]
     [InlineData(typeof(ApprovalInBranch))]
-    public void A_wait_without_a_signal_of_its_own_is_refused_by_the_defaults_and_otherwise_a_warning(Type saga)
-    {
-        var released = Read(hasSafeDefaults: false, saga);
-
-        Assert.Contains("its own signal", Assert.Single(Read(hasSafeDefaults: true, saga).Faults));
-        Assert.Contains("its own signal", Assert.Single(released.Warnings));
-        Assert.Empty(released.Faults);
-    }
+    public void A_wait_without_a_signal_of_its_own_is_refused(Type saga)
+        => Assert.Contains("its own signal", Assert.Single(SuiteSagas.Register(saga).Faults));
 
     [Fact]
-    public void A_version_that_only_finishes_its_sagas_still_starts()
-        => Assert.Empty(Read(hasSafeDefaults: true, typeof(TwoApprovals), typeof(Mended)).Faults);
+    public void A_version_that_only_finishes_its_sagas_still_starts_with_a_warning()
+    {
+        var registry = SuiteSagas.Register(typeof(TwoApprovals), typeof(Mended));
+
+        Assert.Empty(registry.Faults);
+        Assert.Contains("its own signal", Assert.Single(registry.Warnings));
+    }
 
     [Fact]
     public void Reminders_branches_and_a_shared_rejection_are_no_mistake()
     {
-        var registry = Read(hasSafeDefaults: true, typeof(Mended));
+        var registry = SuiteSagas.Register(typeof(Mended));
 
         Assert.Empty(registry.Faults.Concat(registry.Warnings));
     }
 
     [Fact]
-    public async Task With_the_defaults_such_a_document_cannot_be_added_but_a_stored_one_is_read()
+    public async Task Such_a_document_cannot_be_added_but_a_stored_one_is_read()
     {
         const string Document = "{'input':{},'steps':["
             + "{'name':'any','timeoutSeconds':1,'signals':{'a':{},'b':{}}},{'name':'a','signal':{},'timeoutSeconds':1}]}";
         var blueprint = DefinitionReader.Read("bill", version: 1, Document.Replace('\'', '"'), new Dictionary<string, string>());
-        await blueprint.CheckAsync(targets: null!, caller: null!, Cancel);
-        blueprint.UseSafeDefaults(shortensOutages: false);
 
         var refusal = await Assert.ThrowsAsync<DefinitionException>(() => blueprint.CheckAsync(targets: null!, caller: null!, Cancel));
 
         Assert.Contains("its own signal", refusal.Message);
-    }
-
-    private static SagaRegistry Read(bool hasSafeDefaults, params Type[] sagas)
-    {
-        var defaults = new ActorsDefaults { Defaults = hasSafeDefaults ? "0.6" : null };
-        return new SagaRegistry(sagas.Select(saga => new SagaDefinitionType(saga)), defaults: defaults);
     }
 
     private sealed record Payout(int Cents);

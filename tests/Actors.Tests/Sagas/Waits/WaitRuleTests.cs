@@ -297,7 +297,7 @@ public sealed class WaitRuleTests
     }
 
     private static SagaBlueprint Build(Func<SagaBuilder<Placed>, SagaBuilder<Placed>> steps)
-        => steps(new SagaBuilder<Placed>()).ToBlueprint(new SagaAttribute("rules")).WithSuiteDefaults();
+        => steps(new SagaBuilder<Placed>()).ToBlueprint(new SagaAttribute("rules")).WithDefaultRetries();
 
     private sealed record Quote(DateTime At);
 
