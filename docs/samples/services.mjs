@@ -50,13 +50,10 @@ function serve(port, book) {
   async function handle(request) {
     if (request.method === 'GET') return [200, [...bookings.values()]];
     const body = await text(request);
-    const { 'idempotency-key': key, 'actors-undoes': step, 'actors-other-host': isOtherHost } = request.headers;
+    const { 'idempotency-key': key, 'actors-undoes': step } = request.headers;
 
     // A repeated request gets its receipt.
     if (receipts.has(key)) return receipts.get(key);
-
-    // Only the host of a step knows whether it was executed. This response is not kept: the undo can come again.
-    if (isOtherHost && (receipts.get(step) ?? barred) === barred) return [424, { code: 'no-receipt' }];
 
     receipts.set(key, step ? undo(request, step) : execute(request, body));
     return receipts.get(key);

@@ -37,7 +37,6 @@ public sealed class ApiCoverageTests
     private static readonly Dictionary<string, string> PagesOfMethods = new()
     {
         ["ActOnTimerAsync"] = "timers",
-        ["ContinueOn"] = "recipes",
         ["CountMatchesAsync"] = "queries",
         ["EntityClient.ObserveAsync"] = "reads",
         ["EntityClient.Query"] = "queries",
@@ -51,14 +50,10 @@ public sealed class ApiCoverageTests
         ["ListTimersAsync"] = "timers",
         ["NeverExpiring"] = "timers",
         ["ReadManyAsync"] = "reads",
-        ["RefusalOf"] = "recipes",
         ["SagaHandle.ObserveAsync"] = "reads",
         ["SagaStepBuilder.RateLimit"] = "rate-limits",
         ["Schedule"] = "timers",
-        ["SignalOrStartAsync"] = "recipes",
         ["Unschedule"] = "timers",
-        ["Until"] = "recipes",
-        ["WaitForOptional"] = "recipes",
     };
 
     // Released as public, but only Actors and its own tests call them.

@@ -16,7 +16,7 @@ public sealed partial class CodeBlockTests
     {
         var invented = from page in MarkdownPage.All
                        from block in page.BlocksIn("csharp")
-                       where !IsListOfAliases(block) && !IsWholeFile(page, block)
+                       where !IsWholeFile(page, block)
                        let parts = Omission().Split(block.Code).Select(WithoutSpace).ToList()
                        where !Sources.Any(source => ContainsInOrder(source, parts))
                        select $"{block.Place}:\n{block.Code}";
@@ -28,18 +28,6 @@ public sealed partial class CodeBlockTests
     {
         var blocks = MarkdownPage.All.SelectMany(page => page.BlocksIn("csharp"));
         Findings.AssertNone(blocks.Where(block => !HasWholeStatements(block.Code)).Select(block => block.Place));
-    }
-
-    /// <summary>Without that call, a program has the defaults of an earlier release, which the manual does not describe.</summary>
-    [Fact]
-    public void Every_XML_example_that_registers_Actors_selects_the_defaults()
-    {
-        var without = from path in Repository.Files("*.cs")
-                      where Repository.Under(path, "src")
-                      from Match example in XmlCode().Matches(File.ReadAllText(path))
-                      where Registration().IsMatch(example.Value) && !SelectsDefaults(example.Value)
-                      select $"{Repository.Relative(path)}: {example.Value}";
-        Findings.AssertNone(without);
     }
 
     /// <summary>A block marked "cs" or "shell" would escape its check.</summary>
@@ -104,23 +92,9 @@ public sealed partial class CodeBlockTests
         return command.Contains(" --json ", StringComparison.Ordinal) ? "POST" : "GET";
     }
 
-    // They would apply to a whole project. LegacyClientTests checks that their types exist.
-    private static bool IsListOfAliases(CodeBlock block)
-    {
-        var isOnUpgradePage = block.Place.StartsWith("src/Upgrades/programs-of-0.1.md:", StringComparison.Ordinal);
-        return isOnUpgradePage && block.Code.StartsWith("global using ", StringComparison.Ordinal);
-    }
-
     // ReadmeExampleTests and OrleansPageTests build and run these.
     private static bool IsWholeFile(MarkdownPage page, CodeBlock block)
         => page.Name == "README.md" || (page.Name == "docs/orleans.md" && block.FileName is not null);
-
-    // The packages of a client lack UseDefaults.
-    private static bool SelectsDefaults(string code)
-    {
-        var isClient = code.Contains("AddActorsClient(", StringComparison.Ordinal);
-        return code.Contains(isClient ? "Actors:Defaults=" : "UseDefaults(", StringComparison.Ordinal);
-    }
 
     private static bool HasWholeStatements(string code)
     {
@@ -158,12 +132,6 @@ public sealed partial class CodeBlockTests
 
     [GeneratedRegex(@"""(\\.|[^""\\\n])*""|//.*")]
     private static partial Regex StringOrComment();
-
-    [GeneratedRegex("<code>.*?</code>", RegexOptions.Singleline)]
-    private static partial Regex XmlCode();
-
-    [GeneratedRegex(@"\bactors =>|AddActorsServer\(|(ActorsTestHost|SagaLab)\.StartAsync\(")]
-    private static partial Regex Registration();
 
     [GeneratedRegex(" -X (?<method>[A-Z]+)")]
     private static partial Regex MethodOption();

@@ -8,7 +8,7 @@ public sealed partial class PageShapeTests
     private const string EdgeCases = "\n## Edge cases\n";
 
     // The tests run earlier releases.
-    private static readonly string[] MayNameReleases = ["docs/upgrading", "CHANGELOG.md", "src/Upgrades/", "tests/"];
+    private static readonly string[] MayNameReleases = ["docs/upgrading.md", "CHANGELOG.md", "src/Upgrades/", "tests/"];
 
     [Fact]
     public void Only_Upgrading_names_earlier_releases()

@@ -275,7 +275,6 @@ public sealed class DunningTests : IAsyncLifetime
 
     private void ConfigureSilo(ISiloBuilder silo)
     {
-        silo.Configuration["Actors:Defaults"] = "0.6";
         silo.Services.Configure<Provider>(provider => provider.Url = _provider.Url);
         _provider.ConfigureSilo(silo);
     }
