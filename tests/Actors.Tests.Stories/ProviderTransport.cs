@@ -14,10 +14,14 @@ internal sealed class ProviderTransport(
     /// <summary>Recorded stores have a fingerprint of it, so it must not change.</summary>
     internal const string Origin = "http://provider.invalid";
 
+    /// <summary>A second host of the same provider.</summary>
+    internal const string OtherOrigin = "http://refunds.invalid";
+
     internal override Task<CommandReply> SendAsync(
         RecordKey saga, SagaCommand command, CommandCall call, CancellationToken cancellationToken)
     {
-        var address = command.Key.Replace(Origin, configuration["Actors:Http:Urls"], StringComparison.Ordinal);
+        var node = configuration["Actors:Http:Urls"];
+        var address = command.Key.Replace(Origin, node, StringComparison.Ordinal).Replace(OtherOrigin, node, StringComparison.Ordinal);
         return base.SendAsync(saga, command with { Key = address }, call, cancellationToken);
     }
 }

@@ -32,9 +32,22 @@ public sealed record Newsletter(string Gate);
 [Job("import")]
 public sealed record Import(string Gate);
 
+/// <summary>Has a <c>Hold</c> for each tenant.</summary>
+[Job("sync")]
+public sealed record Sync(string Gate);
+
+/// <summary>Its class is paused.</summary>
+[Job("statement")]
+public sealed record Statement(string Gate);
+
+/// <summary>Asks for another attempt in 30 days while its gate is closed.</summary>
+[Job("poll")]
+public sealed record Poll(string Gate);
+
 /// <summary>Runs the jobs of the stories.</summary>
 internal sealed class StoryJobs(Gates gates)
-    : IJob<Export>, IJob<Upload>, IJob<Ping>, IJob<Reminder>, IJob<Render>, IJob<Newsletter>, IJob<Import>
+    : IJob<Export>, IJob<Upload>, IJob<Ping>, IJob<Reminder>, IJob<Render>, IJob<Newsletter>, IJob<Import>, IJob<Sync>,
+        IJob<Statement>, IJob<Poll>
 {
     /// <summary>The setting with which a few newsletters are a backlog. Without it, they are sent in seconds.</summary>
     internal const string SendsSlowly = "Stories:SendsSlowly";
@@ -46,7 +59,10 @@ internal sealed class StoryJobs(Gates gates)
         .AddJob<StoryJobs, Reminder>(job => job.Retry(attempts: 2, TimeSpan.FromDays(30)))
         .AddJob<StoryJobs, Render>(job => job.ConcurrencyMax(1))
         .AddJob<StoryJobs, Newsletter>(job => LimitNewsletters(job, sendsSlowly))
-        .AddJob<StoryJobs, Import>(job => job.Hold(x => $"import-{x.Input.Gate}"));
+        .AddJob<StoryJobs, Import>(job => job.Hold(x => $"import-{x.Input.Gate}"))
+        .AddJob<StoryJobs, Sync>(job => job.Hold(x => $"sync-{x.Context[TenantHeader.Key]}"))
+        .AddJob<StoryJobs, Statement>(_ => { })
+        .AddJob<StoryJobs, Poll>(_ => { });
 
     public async Task RunAsync(Export input, JobContext job, CancellationToken cancellationToken)
     {
@@ -73,6 +89,18 @@ internal sealed class StoryJobs(Gates gates)
 
     public Task RunAsync(Import input, JobContext job, CancellationToken cancellationToken)
         => PassAloneAsync(input.Gate, job, cancellationToken);
+
+    public Task RunAsync(Sync input, JobContext job, CancellationToken cancellationToken)
+        => PassAloneAsync(input.Gate, job, cancellationToken);
+
+    public Task RunAsync(Statement input, JobContext job, CancellationToken cancellationToken)
+        => gates.CountAttemptAsync(input.Gate, job, cancellationToken);
+
+    public async Task RunAsync(Poll input, JobContext job, CancellationToken cancellationToken)
+    {
+        await gates.CountAttemptAsync(input.Gate, job, cancellationToken);
+        if (!await gates.IsOpenAsync(input.Gate, cancellationToken)) job.TryAgainIn(TimeSpan.FromDays(30));
+    }
 
     public async Task RunAsync(Newsletter input, JobContext job, CancellationToken cancellationToken)
     {

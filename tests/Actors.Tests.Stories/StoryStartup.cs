@@ -23,11 +23,12 @@ internal sealed class StoryStartup : IHostingStartup
 
     private static void AddTo(IServiceCollection services, bool sendsSlowly)
     {
-        var actors = new ActorsBuilder(services).AddEntity<Sender>().AddSaga<ChargeWithOwnKey>();
+        var actors = new ActorsBuilder(services).AddEntity<Sender>().AddSaga<ChargeWithOwnKey>().AddSaga<PayAtBank>();
         StoryJobs.AddTo(actors, sendsSlowly);
         services.AddSingleton<Gates>();
         services.AddSingleton<IStartupFilter, TenantHeader>();
         services.AddSingleton<IStartupFilter, FakeProvider>();
+        services.AddSingleton<IStartupFilter, FakeBank>();
         services.AddSingleton<SagaTransport, ProviderTransport>();
 
         // On a busy machine, Orleans would give up on a call, and its repeat would be answered with 200 instead of 201.

@@ -19,7 +19,7 @@ public sealed class LegacyNode : IAsyncLifetime
     internal IRecordStore Store => Host.Services.GetRequiredService<IRecordStore>();
 
     public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
-        actors => actors.UseDefaults("0.5").AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly).AddEntity<Parcel>(),
+        actors => actors.UseDefaults("0.6").AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly).AddEntity<Parcel>(),
         silo => silo
             .Configure<EntityOptions>(options => options.RequestRetention = TimeSpan.FromHours(1))
             .ConfigureLogging(logging => logging.AddFakeLogging()));

@@ -56,9 +56,7 @@ internal static class RecordedSilo
         var settings = new Dictionary<string, string>(recording.Settings)
         {
             ["Actors:Data"] = folder,
-
-            // The recorded programs have selected none, and so keep these.
-            ["Actors:Defaults"] = "0.5",
+            ["Actors:Defaults"] = "0.6",
 
             // On a busy machine, the silo would send a call again, and answer it as a repeat.
             ["Actors:Client:AttemptTimeout"] = "00:01:00",

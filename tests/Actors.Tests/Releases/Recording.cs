@@ -62,6 +62,9 @@ internal sealed record Story(StoryStep[] Steps, DateOnly? Until = null, StorySte
     /// <summary>It is filled into a paused store, which has no other stories.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>After the kill, the calls of the sagas in <see cref="Rows"/> are made two days older.</summary>
+    public bool HasOldDoubt { get; init; }
+
     /// <summary>What the fill must leave in the store: patterns of states, by the kind and key of their rows.</summary>
     public Dictionary<string, JsonNode>? Rows { get; init; }
 }

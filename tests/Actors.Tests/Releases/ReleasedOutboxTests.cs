@@ -20,6 +20,7 @@ public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
 {
     private const string FirstWithOutbox = "0.5.0";
     private const string FirstWithJobs = "0.6.0";
+    private const string FirstWithKeys = "0.7.0";
     private const string FileName = "outbox.db.gz";
 
     private readonly TempFolder _folder = new();
@@ -73,7 +74,7 @@ public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
         await content.CopyToAsync(file, Cancel);
     }
 
-    /// <summary>Leaves a signal that has failed because its saga is missing, and six messages that no relay has seen.</summary>
+    /// <summary>Leaves a signal that has failed because its saga is missing, and eight messages that no relay has seen.</summary>
     private async Task FillAsync(string release)
     {
         await WithBooksAsync(books => books.Database.EnsureCreatedAsync(Cancel));
@@ -96,6 +97,8 @@ public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
 
             using var tenant = ActorsContext.Set("tenant", "acme");
             books.Enqueue(new Memo($"{release} of "), new JobOptions { Id = $"pending-{release}", Tags = ["web"] });
+            books.Enqueue(new Memo($"{release} replaced of "), new JobOptions { Key = $"key-{release}", Delay = TimeSpan.FromDays(300) });
+            books.Enqueue(new Memo($"{release} by key of "), new JobOptions { Key = $"key-{release}", Replace = true });
         });
     }
 
@@ -113,6 +116,10 @@ public sealed class ReleasedOutboxTests(SqliteBooks app) : IDisposable
         Assert.Equal(["tenant:acme", "web"], enqueued.Tags.Order(StringComparer.Ordinal));
         Assert.Equal(1, await app.CountLinesAsync($"{release} of acme"));
         Assert.Equal(JobStatus.Cancelled, cancelled.Status);
+        if (Version.TryParse(release, out var version) && version < Version.Parse(FirstWithKeys)) return;
+
+        Assert.Equal(1, await app.CountLinesAsync($"{release} by key of acme"));
+        Assert.Equal(0, await app.CountLinesAsync($"{release} replaced of acme"));
     }
 
     private async Task ContinueAsync<TContext>(IHost instance, string release)

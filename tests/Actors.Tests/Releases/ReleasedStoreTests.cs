@@ -50,6 +50,7 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
     [InlineData("0.4.0/sqlite.db.gz", "4")]
     [InlineData("0.5.0/sqlite.db.gz", "4")]
     [InlineData("0.6.0/sqlite.db.gz", "4")]
+    [InlineData("0.7.0/sqlite.db.gz", "4")]
     public async Task Every_recorded_story_holds_after_an_import(string store, string schema)
     {
         using var file = await StoreCopy.OfAsync(store, postgres);

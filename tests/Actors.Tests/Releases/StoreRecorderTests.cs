@@ -25,6 +25,7 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
         var shape = StoreShape.Named(name);
         using var filled = await shape.EmptyAsync(postgres);
         await FillAsync(filled.Databases);
+        await AgeDoubtsAsync(filled.Databases);
 
         var folder = await SaveAsync(shape, filled, _scenario);
         if (withBackup) BackupCommand.Run(filled.Location, Path.Combine(folder, shape.Backup), TestLocation.Silent);
@@ -92,6 +93,7 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
         }
 
         await using var silo = RecordedSilo.Create(databases, _scenario);
+        silo.Set("Actors__Defaults", "0.5");
         silo.Set(FakeProvider.Fails, "true");
         silo.Set(StoryJobs.SendsSlowly, "true");
         await silo.StartAsync(TestContext.Current.CancellationToken);
@@ -99,6 +101,24 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
         await player.PlayAsync(FillsOf(_scenario.Where(story => !story.FillsLast)));
         if (databases is [_, var spare]) await player.PlayAsync(await AddingAsync(spare));
         await player.PlayAsync(FillsOf(_scenario.Where(story => story.FillsLast)));
+    }
+
+    /// <summary>Makes the doubts two days older, so that their stories are the same on the day of the recording and ever after.</summary>
+    private async Task AgeDoubtsAsync(StoreCopy[] databases)
+    {
+        var rows = _scenario.Stories.Values.Where(story => story.HasOldDoubt).SelectMany(story => story.Rows!.Keys);
+        foreach (var (database, row) in databases.SelectMany(database => rows.Select(row => (database, row))))
+        {
+            var where = $"where kind || '/' || key = '{row}'";
+            if (await database.QueryAsync($"select state from record {where}") is not [var state]) continue;
+
+            var since = (string)JsonNode.Parse(state)!["callSince"]!;
+            var earlier = DateTimeOffset.Parse(since, provider: null).AddDays(-2);
+            const string member = "\"callSince\":\"";
+            var aged = state.Replace(member + since, $"{member}{earlier:O}", StringComparison.Ordinal);
+            Assert.NotEqual(state, aged);
+            await database.QueryAsync($"update record set state = '{aged.Replace("'", "''", StringComparison.Ordinal)}' {where}");
+        }
     }
 
     private static Dictionary<string, Story> FillsOf(Recording scenario)
