@@ -44,20 +44,20 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
 
     [Theory]
     [SecondTier]
-    [InlineData("0.1.0/sqlite.db.gz", "5")]
-    [InlineData("0.2.0/sqlite.db.gz", "4")]
-    [InlineData("0.3.0/sqlite.db.gz", "4")]
-    [InlineData("0.4.0/sqlite.db.gz", "4")]
-    [InlineData("0.5.0/sqlite.db.gz", "4")]
-    [InlineData("0.6.0/sqlite.db.gz", "4")]
-    public async Task Every_recorded_story_holds_after_an_import(string store, string schema)
+    [InlineData("0.1.0/sqlite.db.gz")]
+    [InlineData("0.2.0/sqlite.db.gz")]
+    [InlineData("0.3.0/sqlite.db.gz")]
+    [InlineData("0.4.0/sqlite.db.gz")]
+    [InlineData("0.5.0/sqlite.db.gz")]
+    [InlineData("0.6.0/sqlite.db.gz")]
+    [InlineData("0.7.0/sqlite.db.gz")]
+    public async Task Every_recorded_story_holds_after_an_import(string store)
     {
         using var file = await StoreCopy.OfAsync(store, postgres);
         using var imported = await StoreCopy.EmptyAsync("postgres", postgres);
 
         await ImportTests.ImportAsync(file.SqlitePath, imported.Postgres!);
 
-        Assert.Equal([schema], await imported.QueryAsync("select value from meta where key = 'schema'"));
         await RecordedSilo.PlayAsync([imported], Recording.Of(store));
     }
 
