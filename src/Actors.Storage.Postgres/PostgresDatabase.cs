@@ -62,13 +62,11 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     /// <inheritdoc/>
     public bool KeepsEventMetadata => !_metadata.IsMissing;
 
-    public string Id => WrapperProbe.ReportId(this, _member.Id);
+    public string Id => _member.Id;
 
     ISiloMarks IMarkedDatabase.Marks => _marks;
 
     IDatabaseEraser IStoreDriver.Eraser => new PostgresEraser(_lists);
-
-    string? IStoreDriver.Limits => null;
 
     IStoreMember IStoreDriver.Member => _member;
 
@@ -78,7 +76,6 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
-        WrapperProbe.Report(_member);
         await _start.RunAsync(MigrateAsync, cancellationToken).ConfigureAwait(false);
         await _indexes.StartAsync(cancellationToken).ConfigureAwait(false);
 
@@ -94,7 +91,6 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {
         ArgumentNullException.ThrowIfNull(writes);
-        WrapperProbe.Report(_member, writes);
         if (_metadata.IsMissing) writes = [.. writes.Select(WithoutTraces)];
         return _commits.CommitAsync(_indexes.HasColumn ? writes : [.. writes.Select(write => write with { Start = StartQuery.Unknown })]);
     }
@@ -175,7 +171,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         await _sources.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>A context stays, so that its write fails if a wrapper claims that the column exists.</summary>
+    /// <summary>A context stays, so that its write fails instead of losing it.</summary>
     private static RecordWrite WithoutTraces(RecordWrite write)
         => write with { Events = [.. write.Events.Select(one => one.HasContext ? one : one with { Metadata = null })] };
 }

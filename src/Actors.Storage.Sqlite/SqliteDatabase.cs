@@ -25,15 +25,13 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
     /// <inheritdoc/>
     public bool KeepsEventMetadata => true;
 
-    public string Id => WrapperProbe.ReportId(this, _id);
+    public string Id => _id;
 
     IStartIndex IStoreDriver.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
 
     IEntryIndex IStoreDriver.Entries => new SqliteEntryIndex(Open.Reader, Open.Lister, Open.Writer, _clock);
 
     IDatabaseEraser IStoreDriver.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
-
-    string? IStoreDriver.Limits => null;
 
     IStoreMember IStoreDriver.Member => Member;
 
@@ -53,7 +51,6 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
 
     public async Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)
     {
-        WrapperProbe.Report(Member);
         _id = await OpenAsync((session, path) => SqliteSchema.Migrate(session, path, slots), cancellationToken).ConfigureAwait(false);
         await OpenAsync((session, _) => Member.Open(session), cancellationToken).ConfigureAwait(false);
     }
@@ -61,7 +58,6 @@ public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider ti
     // The next batch is collected on the writer's own thread: switching to the thread pool and back would cost more.
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {
-        WrapperProbe.Report(Member, writes);
         return Open.Writer.RunThroughAsync(session => _member!.Commit(session, writes));
     }
 

@@ -36,7 +36,7 @@ internal sealed class CommitQueue : IAsyncDisposable
         _options = options;
         _time = time;
         _faults = new CommitFaults(logger, time);
-        _contexts = new ContextGuard(database.GetType(), logger);
+        _contexts = new ContextGuard(logger);
         StoreInstruments.Opened(this);
     }
 

@@ -3,8 +3,10 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Storage;
 
 /// <summary>Refuses the writes whose events would lose their context, because subscribers would then run without their tenant.</summary>
-internal sealed partial class ContextGuard(Type store, ILogger logger)
+internal sealed partial class ContextGuard(ILogger logger)
 {
+    private const string Fault = "An event has a context, but the table of events lacks the column 'metadata'. The silo's log says why.";
+
     private bool _hasLogged;
 
     /// <summary>Call it for a store that does not keep the metadata of events.</summary>
@@ -13,10 +15,8 @@ internal sealed partial class ContextGuard(Type store, ILogger logger)
     {
         if (!write.Events.Any(static one => one.HasContext)) return;
 
-        var fault = $"An event has a context, but {store.Name} does not keep the metadata of events. In your own storage, keep that "
-            + "member and return true from KeepsEventMetadata. For PostgreSQL, the silo's log says why the column is missing.";
-        if (!Interlocked.Exchange(ref _hasLogged, true)) LogRefused(fault);
-        throw new StoreOverloadedException(fault);
+        if (!Interlocked.Exchange(ref _hasLogged, true)) LogRefused(Fault);
+        throw new StoreOverloadedException(Fault);
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "A write was refused. {Fault} This is logged once.")]

@@ -11,9 +11,9 @@ public interface IRecordDatabase : IAsyncDisposable
 
     /// <summary>
     /// Whether <see cref="NewEvent.Metadata"/> is stored, and read as <see cref="StoredEvent.Metadata"/>. Otherwise a write is refused if
-    /// one of its events has a context. A wrapper returns the value of the database that it wraps. Default: false.
+    /// one of its events has a context.
     /// </summary>
-    bool KeepsEventMetadata => false;
+    bool KeepsEventMetadata { get; }
 
     /// <summary>
     /// The id that the database got when it was created, and keeps in backups: 8 hexadecimal digits. Known after <see cref="MigrateAsync"/>.

@@ -5,10 +5,11 @@ namespace Actors.Storage;
 /// <summary>What the store needs beyond <see cref="IRecordDatabase"/>. It has no defaults, so the compiler finds what is missing.</summary>
 internal interface IStoreDriver
 {
-    string Id { get; }
+    /// <exception cref="ArgumentException">The database is an application's own, so it has no epoch, indexes or purge.</exception>
+    static IStoreDriver Of(IRecordDatabase database) => database as IStoreDriver ?? throw new ArgumentException(
+        $"{database.GetType()} is not a database of Actors. Use UsePostgres, UseSqlite or UseMemory.");
 
-    /// <summary>Null for our drivers. A user's has no <see cref="Entries"/> and no <see cref="Eraser"/>, and this says so.</summary>
-    string? Limits { get; }
+    string Id { get; }
 
     IStoreMember Member { get; }
 

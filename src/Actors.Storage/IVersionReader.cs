@@ -1,6 +1,6 @@
 namespace Actors.Storage;
 
-/// <summary>A database that reads versions faster than rows. Wrappers do not have this, so every read still passes them.</summary>
+/// <summary>A database that reads versions faster than rows. Decorators do not have this, so every read still passes them.</summary>
 internal interface IVersionReader
 {
     /// <summary>Reads the versions of many keys in one round trip. Returns the results in order.</summary>

@@ -10,7 +10,7 @@ namespace Actors.Storage;
 /// </summary>
 public readonly record struct RecordSnapshot(StoredRecord? Record, long Floor, DateTimeOffset Now)
 {
-    /// <summary>Whether the database does not hold the key. The floor says so, because a user's wrapper copies that.</summary>
+    /// <summary>Whether the database does not hold the key.</summary>
     internal bool IsMoved => Floor < 0;
 }
 

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Actors.Storage.Queries;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -6,12 +5,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Actors.Storage;
 
 /// <summary>The record store over one or more databases. A new store divides the slots evenly among them, in the given order.</summary>
-public sealed class RecordStore : IRecordStore, IAsyncDisposable
+public sealed class RecordStore : IAsyncDisposable
 {
-    // By database, because a user's store can wrap a second RecordStore on the same ones.
-    private static readonly ConditionalWeakTable<IStoreMember, StrongBox<bool>> Uses = [];
-
-    private readonly StrongBox<bool> _isInUse;
     private readonly IReadOnlyList<IRecordDatabase> _databases;
     private readonly IReadOnlyList<IStoreDriver> _drivers;
     private readonly SlotRouter _router;
@@ -32,12 +27,11 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(databases);
         ArgumentNullException.ThrowIfNull(options);
         _databases = databases;
-        _drivers = [.. databases.Select(ForeignDriver.Of)];
+        _drivers = [.. databases.Select(IStoreDriver.Of)];
         BusyRetryMax = options.BusyRetryMax;
         WaitingCommandsMax = options.WaitingCommandsMax;
         Logger = logger ??= NullLogger<RecordStore>.Instance;
         _router = new SlotRouter(_drivers, logger);
-        _isInUse = Uses.GetOrCreateValue(FirstMember);
         _readers = [.. databases.Select(database => new ReadLane(database, options.WaitingReadsMax))];
         _queries = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
 
@@ -53,19 +47,14 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
             => new(database, options, time, logger) { OnAnswered = writes => OnAnswered(index, writes), OnMoved = CommitLaterAsync };
     }
 
+    /// <summary>How long to retry a write that is <see cref="WriteResult.Busy"/>.</summary>
     public TimeSpan BusyRetryMax { get; }
 
     public int WaitingCommandsMax { get; }
 
-    /// <inheritdoc/>
-    public bool KeepsEventMetadata => true;
-
     public int Databases => _databases.Count;
 
     internal ILogger Logger { get; }
-
-    /// <summary>Stays false if a user's store keeps the records elsewhere. The probe of a wrapper, or the first read, sets it.</summary>
-    internal bool IsInUse => _isInUse.Value;
 
     /// <summary>Whether another single node does the background work of this store. Requests are served all the same.</summary>
     internal bool StandsBy
@@ -85,14 +74,11 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     internal IStoreMember FirstMember => _drivers[0].Member;
 
-    internal StoreEntries? Entries => HasLimits
-        ? null
-        : field ??= new([.. _queries.Select((room, i) => new IndexedDatabase(_databases[i], _drivers[i], room, _cipher))], _router);
+    internal StoreEntries Entries
+        => field ??= new([.. _queries.Select((room, i) => new IndexedDatabase(_databases[i], _drivers[i], room, _cipher))], _router);
 
     internal IStartIndex? Starts
         => Members.All(database => database.Starts is not null) ? new StoreStartIndex(_drivers, _queries, _router, _cipher) : null;
-
-    internal bool HasLimits => _drivers.Any(driver => driver.Limits is not null);
 
     private IEnumerable<IStoreDriver> Members => Map.Members.Select(database => _drivers[database]);
 
@@ -102,7 +88,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     /// </summary>
     public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
 
-    internal StoreEraser? Eraser => HasLimits ? null : new StoreEraser([.. Members], _cipher, _feed.ForgetRecentEvents);
+    internal StoreEraser Eraser => new([.. Members], _cipher, _feed.ForgetRecentEvents);
 
     internal long EpochOf(RecordKey key) => _members.EpochOf(key);
 
@@ -120,11 +106,15 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     internal Task<long> RecoverAsync(TimeSpan? hold, long? above, CancellationToken cancellationToken)
         => _members.RecoverAsync(hold, above, cancellationToken);
 
+    /// <summary>
+    /// Commits the write in the next batch. Continuations without a scheduler run before the batch's other callers, so they must not block.
+    /// </summary>
+    /// <exception cref="ArgumentException">The write exceeds a limit. Nothing was sent.</exception>
+    /// <exception cref="WriteFailedException">The database refused this write with an error. Nothing of it was written.</exception>
+    /// <exception cref="CommitUnknownException">The outcome of the write is unknown.</exception>
     public Task<WriteResult> CommitAsync(RecordWrite write)
     {
         ArgumentNullException.ThrowIfNull(write);
-        _isInUse.Value = true;
-        WrapperProbe.Report(FirstMember, write);
         WriteRules.Check(write);
         var hasSecret = SecretCipher.HasSecret(write);
         write = _cipher.Encrypt(ReceiptMarks.Add(write));
@@ -133,7 +123,6 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
     {
-        _isInUse.Value = true;
         var reading = _router.AskOwnerAsync(key, database => _readers[database].ReadAsync(key, cancellationToken), cancellationToken);
         var read = await reading.ConfigureAwait(false);
         return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;
@@ -143,6 +132,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     internal Task<VersionSnapshot> ReadVersionAsync(RecordKey key, CancellationToken cancellationToken)
         => _router.AskOwnerAsync(key, database => _readers[database].ReadVersionAsync(key, cancellationToken), cancellationToken);
 
+    /// <summary>Reads a receipt, and the version of the record at the same moment.</summary>
     public async Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
     {
         var read = await _router.AskOwnerAsync(key, AskAsync, cancellationToken).ConfigureAwait(false);
@@ -152,6 +142,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
             => _receipts[i].AskAsync(() => _databases[i].ReadReceiptAsync(key, requestId, cancellationToken));
     }
 
+    /// <summary>Returns one task for each database, so that one that is down does not delay the due records of the others.</summary>
     public IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
         => ScanAhead(slots, TimeSpan.Zero, limit, cancellationToken);
 
@@ -173,6 +164,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         return scans;
     }
 
+    /// <summary>Returns one page of committed records over all databases, in byte order of kind and key.</summary>
     public async Task<IReadOnlyList<StoredRecord>> ListAsync(RecordQuery query, CancellationToken cancellationToken)
         => (await PageAsync(query, cancellationToken).ConfigureAwait(false)).Records;
 
@@ -230,6 +222,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         return [.. counts.SelectMany(some => some).GroupBy(one => (one.Kind, one.Status)).Select(same => new StatusCount(same.Key.Kind, same.Key.Status, same.Sum(one => one.Count)))];
     }
 
+    /// <summary>Reads the events after a cursor over all databases. The events of each database are in its commit order.</summary>
     public async Task<FeedRead> ReadFeedAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(after);
@@ -238,12 +231,14 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         return await _feed.ReadAsync(after, filter, limit, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Waits until there may be events after this cursor. Returns false if there were none in time.</summary>
     public Task<bool> WaitForEventsAsync(FeedCursor after, TimeSpan limit, CancellationToken cancellationToken)
         => WaitForMatchAsync(after, new FeedFilter(), limit, cancellationToken);
 
     internal Task<bool> WaitForMatchAsync(FeedCursor after, FeedFilter filter, TimeSpan limit, CancellationToken cancellationToken)
         => _feed.WaitAsync(after, filter, limit, cancellationToken);
 
+    /// <summary>All events that are committed later come after this cursor. Recent ones may come after it too.</summary>
     public Task<FeedCursor> FeedEndAsync(CancellationToken cancellationToken)
         => _feed.CursorAsync(database => database.FeedEndAsync(cancellationToken));
 
@@ -261,6 +256,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
         }
     }
 
+    /// <summary>Succeeds if one database responds. No process can serve the others, so refusing all work would not help.</summary>
     public async Task PingAsync(CancellationToken cancellationToken)
     {
         var pings = Map.Members.Select(i => _databases[i].PingAsync(cancellationToken)).ToArray();
@@ -285,10 +281,7 @@ public sealed class RecordStore : IRecordStore, IAsyncDisposable
     private async Task<RecordPage> PageOfAllAsync(RecordQuery query, CancellationToken cancellationToken)
     {
         var part = query.SharedBy(Map.Shares.Length);
-
-        // A wrapper that decodes states changes their sizes, so a page that has ended at its bytes would look like the last one.
-        var asked = HasLimits ? part with { BytesMax = null } : part;
-        var lists = await AskAllAsync(asked, (database, share) => database.ListAsync(share, cancellationToken), cancellationToken)
+        var lists = await AskAllAsync(part, (database, share) => database.ListAsync(share, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         return RecordPage.Merge([.. lists.Select(list => RecordPage.Take(list, part))], RecordOrder.ByKey, query);
     }

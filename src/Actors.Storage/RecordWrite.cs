@@ -41,8 +41,6 @@ public sealed record RecordWrite
     /// </summary>
     internal long? Epoch { get; init; }
 
-    internal Action<RecordWrite>? OnEpochChecked { get; init; }
-
     /// <summary>The state as JSON text, at most <see cref="StateBytesMax"/> bytes. Ignored by a delete.</summary>
     public string State { get; init; } = "";
 
@@ -66,10 +64,10 @@ public sealed record RecordWrite
     public ImmutableArray<NewEvent> Events
     {
         get => _events;
-        init => _events = DistinctEventIds.Ensure(DistinctEventIds.Place(value, Key, Cause), originals: _events);
+        init => _events = DistinctEventIds.Place(value, Key, Cause);
     }
 
-    /// <summary>An id with the hops of the events that a wrapper adds; null if the write may be no part of a loop.</summary>
+    /// <summary>An id with the hops of the events that a copy of this write adds; null if the write may be no part of a loop.</summary>
     internal Guid? Cause { get; init; }
 
     /// <summary>
@@ -84,16 +82,7 @@ public sealed record RecordWrite
     public long NewVersion => checked(Math.Max(ExpectedVersion, Epoch ?? long.MinValue) + VersionStep);
 
     /// <summary>Whether a database in this epoch must refuse the write as a conflict.</summary>
-    internal bool IsOutdatedIn(long epoch)
-    {
-        OnEpochChecked?.Invoke(this);
-        return Epoch is { } decided && decided != epoch;
-    }
-
-    /// <summary>Whether it has kept what a wrapper cannot set: the epoch, and the ids of events. A new event may replace none.</summary>
-    internal bool IsCopyOf(RecordWrite sent) => Epoch == sent.Epoch
-        && (Events.Count(one => one.Id is null) <= sent.Events.Count(one => one.Id is null)
-            || sent.Events.All(one => one.Id is null || Events.Any(kept => kept.FirstId == one.FirstId)));
+    internal bool IsOutdatedIn(long epoch) => Epoch is { } decided && decided != epoch;
 }
 
 public enum WriteAction
@@ -129,9 +118,6 @@ public readonly record struct NewEvent(string Type, string Data, string By = "")
 
     /// <summary>The record whose write has the event under this id; null if it has no id, or is in no write yet.</summary>
     internal RecordKey? Record { get; init; }
-
-    /// <summary>The id that it had before it was put into the write of another record.</summary>
-    internal Guid? FirstId { get => field ?? Id; init; }
 }
 
 /// <summary>

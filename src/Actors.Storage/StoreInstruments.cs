@@ -17,9 +17,6 @@ public static class StoreInstruments
     private static readonly Counter<long> Writes = Meter.CreateCounter<long>(
         "actors.store.writes", "{write}", "Writes by outcome. A conflict means that the writer was an activation that has been replaced.");
 
-    private static readonly Counter<long> Units = Meter.CreateCounter<long>(
-        "actors.store.units", "{unit}", "Deprecated. The same as actors.store.writes.");
-
     private static readonly Histogram<int> BatchSize = Meter.CreateHistogram<int>(
         "actors.store.batch.size", "{write}", "Writes in one commit.");
 
@@ -93,11 +90,7 @@ public static class StoreInstruments
 
     internal static void Unknown(int writes) => CountWrites(writes, Outcomes[(int)WriteResult.Unknown]);
 
-    private static void CountWrites(int writes, KeyValuePair<string, object?> outcome)
-    {
-        Writes.Add(writes, outcome);
-        Units.Add(writes, outcome);
-    }
+    private static void CountWrites(int writes, KeyValuePair<string, object?> outcome) => Writes.Add(writes, outcome);
 
     private static KeyValuePair<string, object?> Outcome(string outcome) => new("outcome", outcome);
 }

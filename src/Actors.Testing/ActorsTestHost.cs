@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Clustering;
 using Actors.Hosting;
@@ -100,15 +98,6 @@ public sealed class ActorsTestHost : IAsyncDisposable
             await host.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
-    }
-
-    [OverloadResolutionPriority(-1)]
-    [Obsolete("Use StartAsync(actors, silo)."), EditorBrowsable(EditorBrowsableState.Never)]
-    public static Task<ActorsTestHost> StartAsync(Action<ActorsTestHostOptions>? configure)
-    {
-        var options = new ActorsTestHostOptions();
-        configure?.Invoke(options);
-        return StartAsync(options.Configure, options.ApplyTo);
     }
 
     /// <summary>Stops the node and starts it again with the same configuration and data.</summary>

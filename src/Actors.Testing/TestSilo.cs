@@ -51,10 +51,6 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
         services.PostConfigure<RecordStoreOptions>(store => store.ExpectedId = null);
         Remove(service => service.ServiceType.GenericTypeArguments is [{ FullName: "Actors.Hosting.StorageOptions" }]
             && service.ServiceType.GetGenericTypeDefinition() == typeof(IValidateOptions<>));
-
-        // A store of the application can have its own connections.
-        services.RemoveAll<IRecordStore>();
-        services.AddSingleton<IRecordStore>(provider => provider.GetRequiredService<RecordStore>());
     }
 
     private void ReplaceCluster()

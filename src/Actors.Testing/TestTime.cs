@@ -62,7 +62,7 @@ internal sealed class TestTime : IDisposable
         while (_reminders.AreRunning(silo)) await Task.Delay(Pause).ConfigureAwait(false);
 
         // Such a jump would make a send that is under way fail, or too old to be repeated.
-        var store = node.GetRequiredService<IRecordStore>();
+        var store = node.GetRequiredService<RecordStore>();
         if (time >= SendMachine.Patience) await UntilNoneAsync(() => FindSendAsync(store)).ConfigureAwait(false);
 
         var pause = advanceDatabase is null ? null : await advanceDatabase(time).ConfigureAwait(false);
@@ -81,7 +81,7 @@ internal sealed class TestTime : IDisposable
 
     private static Task UntilNoneAsync(Func<Task<string?>> find) => Settling.UntilNoneAsync(find, timeout: null, CancellationToken.None);
 
-    private static async Task<string?> FindSendAsync(IRecordStore store)
+    private static async Task<string?> FindSendAsync(RecordStore store)
     {
         var due = await Task.WhenAll(store.ScanDue(SlotRange.All, DueRecordsMax, CancellationToken.None)).ConfigureAwait(false);
         var keys = due.SelectMany(records => records).Select(record => record.Key);
@@ -95,7 +95,7 @@ internal sealed class TestTime : IDisposable
         return null;
     }
 
-    private static async Task<string?> FindDueAsync(IRecordStore store, DateTimeOffset now)
+    private static async Task<string?> FindDueAsync(RecordStore store, DateTimeOffset now)
     {
         var due = await Task.WhenAll(store.ScanDue(SlotRange.All, 1, CancellationToken.None)).ConfigureAwait(false);
         return due.SelectMany(records => records).Where(record => record.DueAt <= now)

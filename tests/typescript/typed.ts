@@ -16,7 +16,7 @@ const available: number = data!.available;
 expect(available, 10);
 
 // Another command named "restock": recursive, with an enum, a secret, a union, and members that can be left out.
-const restock: components["schemas"]["depot.restock.command"] = {
+const restock: components["schemas"]["Depot_Restock_Command"] = {
   box: { $ref: "outer", items: [{ $ref: "middle", items: [{ $ref: "inner", items: [] }] }] },
   speed: "next-day",
   pin: 1234,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Actors.Commands;
 
 namespace Actors.Entities;
@@ -93,11 +92,6 @@ public abstract class Entity<TState>
     /// <param name="code">A stable code for the caller's program, such as "out-of-stock": 1 to 100 characters of a-z, 0-9 and '-'.</param>
     /// <param name="detail">A message that says what is wrong and what to do.</param>
     protected static HandlerRefusal Refuse(string code, string detail) => new(code, detail);
-
-    [Obsolete("Use Update."), EditorBrowsable(EditorBrowsableState.Never)]
-    protected static HandlerResult<TReply> Next<TReply>(TState state, TReply reply)
-        where TReply : notnull
-        => Update(state, reply);
 }
 
 /// <summary>An entity's id and state when a command arrives. Tests create it; otherwise the silo does.</summary>

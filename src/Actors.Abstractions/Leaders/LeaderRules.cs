@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Actors.Leases;
 
 namespace Actors.Leaders;
@@ -128,10 +127,4 @@ public static class LeaderRules
         : null;
 
     private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);
-
-    [Obsolete("Use LeaseRules.MetadataEntriesMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const int MetadataEntriesMax = LeaseRules.MetadataEntriesMax;
-
-    [Obsolete("Use LeaseRules.MetadataLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const int MetadataLengthMax = LeaseRules.MetadataLengthMax;
 }

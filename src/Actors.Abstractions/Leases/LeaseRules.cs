@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Actors.Leases;
 
@@ -23,12 +22,6 @@ public static class LeaseRules
 
     /// <summary>The maximum number of characters in all metadata keys and values together.</summary>
     public const int MetadataLengthMax = 2048;
-
-    /// <summary>The longest key in the metadata of a lock or session that exceeds <see cref="MetadataLengthMax"/>.</summary>
-    public const int MetadataKeyLengthMax = 64;
-
-    /// <summary>The longest value in the metadata of a lock or session that exceeds <see cref="MetadataLengthMax"/>.</summary>
-    public const int MetadataValueLengthMax = 256;
 
     /// <summary>Returns the refusal of a TTL, or null if it is valid.</summary>
     public static Refusal? ValidateTtl(TimeSpan ttl) => ValidateSpan("TTL", ttl, TtlMin, TtlMax);
@@ -55,17 +48,6 @@ public static class LeaseRules
             .FirstOrDefault(refusal => refusal is not null);
     }
 
-    /// <summary>Locks and sessions also accept any total of short entries, which was the rule of 0.1.0.</summary>
-    internal static Refusal? ValidateOwnerMetadata(ImmutableSortedDictionary<string, string>? metadata)
-    {
-        var refusal = ValidateMetadata(metadata);
-        if (refusal is null || metadata is not { Count: <= MetadataEntriesMax }) return refusal;
-
-        var hasShortKeys = metadata.Keys.All(key => ValidateText("key", key, 1, MetadataKeyLengthMax) is null);
-        var hasShortValues = metadata.Values.All(value => ValidateText("value", value, 0, MetadataValueLengthMax) is null);
-        return hasShortKeys && hasShortValues ? null : refusal;
-    }
-
     /// <summary>Returns the refusal of a text, or null if it is valid. The message calls it <paramref name="what"/>.</summary>
     public static Refusal? ValidateText(string what, string? text, int lengthMin, int lengthMax)
     {
@@ -83,7 +65,4 @@ public static class LeaseRules
     }
 
     private static Refusal Invalid(string detail) => new(ActorsErrorCode.InvalidRequest, detail);
-
-    [Obsolete("Use MetadataEntriesMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const int MetadataCountMax = MetadataEntriesMax;
 }

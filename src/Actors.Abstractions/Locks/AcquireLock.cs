@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Runtime.Serialization;
-using System.Text.Json.Serialization;
 using Actors.Leases;
 
 namespace Actors.Locks;
@@ -86,11 +83,6 @@ public sealed record AcquireLock
     /// </summary>
     [Id(12)]
     public TimeSpan? MaxHold { get; init; }
-
-    [field: NonSerialized]
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("It has no effect. Remove it."), EditorBrowsable(EditorBrowsableState.Never)]
-    public bool EarlyHandOff { get; init; }
 }
 
 /// <summary>How a lock is held.</summary>

@@ -32,7 +32,7 @@ public static class LockRules
         ArgumentNullException.ThrowIfNull(command);
         return ValidateMode(command) ?? ValidateRequestId(command.RequestId)
             ?? LeaseRules.ValidateText("owner", command.Owner, 1, LeaseRules.TextLengthMax)
-            ?? LeaseRules.ValidateTtl(command.Ttl) ?? LeaseRules.ValidateOwnerMetadata(command.Metadata)
+            ?? LeaseRules.ValidateTtl(command.Ttl) ?? LeaseRules.ValidateMetadata(command.Metadata)
             ?? (command.Session is { } session ? Sessions.SessionRules.ValidateName(session) : null)
             ?? (command.Scope is { } scope ? LeaseRules.ValidateText("scope", scope, 1, ScopeLengthMax) : null)
             ?? ValidateTimes(command);

@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Runtime.Serialization;
-using System.Text.Json.Serialization;
 
 namespace Actors.Sessions;
 
@@ -54,8 +51,4 @@ public sealed record SessionDescription
     /// </summary>
     [Id(10)]
     public DateTimeOffset? At { get; init; }
-
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("Use Leases."), EditorBrowsable(EditorBrowsableState.Never)]
-    public int Holds { get => Leases ?? 0; init => Leases = value; }
 }

@@ -13,7 +13,7 @@ public static class SessionRules
     {
         ArgumentNullException.ThrowIfNull(command);
         return LeaseRules.ValidateText("owner", command.Owner, 1, LeaseRules.TextLengthMax)
-            ?? LeaseRules.ValidateTtl(command.Ttl) ?? LeaseRules.ValidateOwnerMetadata(command.Metadata);
+            ?? LeaseRules.ValidateTtl(command.Ttl) ?? LeaseRules.ValidateMetadata(command.Metadata);
     }
 
     /// <summary>Returns what is wrong with a session's id, or null.</summary>

@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Runtime.Serialization;
-using System.Text.Json.Serialization;
 using Actors.Calls;
 using Actors.Leases;
 
@@ -57,10 +54,6 @@ public sealed record LockRequest
         Metadata = Metadata,
         Scope = scope?.Id,
     };
-
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("It has no effect. Remove it."), EditorBrowsable(EditorBrowsableState.Never)]
-    public bool EarlyHandOff { get; init; }
 }
 
 /// <summary>What keeps a lock held.</summary>

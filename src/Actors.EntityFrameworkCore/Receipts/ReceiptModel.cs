@@ -1,5 +1,4 @@
 using Actors.Participant;
-using Actors.Upgrades;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
 
@@ -36,6 +35,5 @@ internal static class ReceiptModel
         return Activator.CreateInstance(Nullable.GetUnderlyingType(property.ClrType) ?? property.ClrType);
     }
 
-    private static IEntityType? Find(DbContext context)
-        => context.Model.FindEntityType(typeof(ActorsReceipt)) ?? context.Model.FindEntityType(LegacyModel.ReceiptEntity);
+    private static IEntityType? Find(DbContext context) => context.Model.FindEntityType(typeof(ActorsReceipt));
 }

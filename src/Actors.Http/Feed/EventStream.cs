@@ -28,22 +28,21 @@ internal sealed class EventStream<T>(IAsyncEnumerable<SseItem<T?>> events) : IRe
         httpContext.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         await response.Body.FlushAsync(httpContext.RequestAborted).ConfigureAwait(false);
         if (HttpMethods.IsHead(httpContext.Request.Method)) return;
-        var json = JsonReplies.For(httpContext);
         await foreach (var item in events.WithCancellation(httpContext.RequestAborted).ConfigureAwait(false))
         {
-            if (item.Data is { } data) WriteEvent(response.BodyWriter, item.EventType, data, json);
+            if (item.Data is { } data) WriteEvent(response.BodyWriter, item.EventType, data);
             Write(response.BodyWriter, $"id: {item.EventId}\n\n");
             await response.BodyWriter.FlushAsync(httpContext.RequestAborted).ConfigureAwait(false);
         }
     }
 
-    private static void WriteEvent(IBufferWriter<byte> writer, string type, T data, JsonSerializerOptions json)
-        => Write(writer, $"event: {type}\ndata: {TextOf(data, json)}\n");
+    private static void WriteEvent(IBufferWriter<byte> writer, string type, T data)
+        => Write(writer, $"event: {type}\ndata: {TextOf(data)}\n");
 
     /// <summary>A line break would end the event. A converter of the application can write one between the tokens of a state.</summary>
-    private static string TextOf(T data, JsonSerializerOptions json) => data is EventText own
+    private static string TextOf(T data) => data is EventText own
         ? string.Join("\ndata: ", own.Text.Split(["\r\n", "\r", "\n"], StringSplitOptions.None))
-        : JsonSerializer.Serialize(data, json).Replace('\r', ' ').Replace('\n', ' ');
+        : JsonSerializer.Serialize(data, JsonReplies.Options).Replace('\r', ' ').Replace('\n', ' ');
 
     private static void Write(IBufferWriter<byte> writer, string text) => Encoding.UTF8.GetBytes(text, writer);
 }

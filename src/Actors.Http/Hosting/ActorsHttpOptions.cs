@@ -52,12 +52,6 @@ public sealed class ActorsHttpOptions
     /// the same way. 2 MB to 64 GB. Default: 64 MB, or a 32nd of the heap's limit if that is less.
     /// </summary>
     public long BodyBytesMax { get; set; } = Math.Clamp(ManagedHeap.LimitOfProcess / 32, 2 * 1024 * 1024, 64 * 1024 * 1024);
-
-    /// <summary>
-    /// Whether this process answers as version 0.1.0 did: members such as <c>nextCursor</c> are null instead of left out, and lists of
-    /// sagas include inputs and results. The OpenAPI document does not describe these responses. Default: false.
-    /// </summary>
-    public bool LegacyResponses { get; set; }
 }
 
 internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, MappedApi api, IOptions<SecurityOptions> security) : IValidateOptions<ActorsHttpOptions>

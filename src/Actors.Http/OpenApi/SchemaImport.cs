@@ -41,19 +41,7 @@ internal sealed class SchemaImport
         var schema = JsonNode.Parse(json, documentOptions: Deep)!;
         FindTargets(schema);
         NameParts(schema, Root, address);
-        var reference = Import(schema, Root);
-
-        // These come last, because NSwag names a type after the first of its names.
-        AddReleasedNames(string.Join('.', address));
-        return reference;
-    }
-
-    private void AddReleasedNames(string dotted)
-    {
-        foreach (var (index, target) in _targets.Index())
-        {
-            _document.AddSchema(index == 0 ? dotted : $"{dotted}.part{index}", ApiDocument.ReferenceTo(_names[target]));
-        }
+        return Import(schema, Root);
     }
 
     private void FindTargets(JsonNode schema)

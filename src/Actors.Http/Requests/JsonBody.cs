@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Actors.Compatibility;
 using Actors.Input;
 using Actors.Leases;
 using Microsoft.AspNetCore.Builder;
@@ -19,8 +18,6 @@ internal static class JsonBody
     /// <summary>The largest body, in bytes.</summary>
     internal const int BytesMax = 1024 * 1024;
 
-    private static readonly JsonSerializerOptions Options = new(ActorsJson.Options) { Converters = { new LabelSetsConverter() } };
-
     /// <summary>Reads the body as a <typeparamref name="T"/>.</summary>
     /// <exception cref="RefusedException">It is not JSON, not a <typeparamref name="T"/>, or too large.</exception>
     internal static async Task<T> ReadAsync<T>(HttpRequest request)
@@ -29,7 +26,7 @@ internal static class JsonBody
         var text = await ReadTextAsync(request).ConfigureAwait(false);
         try
         {
-            return WholeNumbers.Deserialize<T>(text, Options) ?? throw new JsonException();
+            return WholeNumbers.Deserialize<T>(text, ActorsJson.Options) ?? throw new JsonException();
         }
         catch (JsonException exception)
         {

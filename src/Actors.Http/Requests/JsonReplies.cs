@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
-using Actors.Compatibility;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -14,15 +13,13 @@ internal static partial class JsonReplies
 {
     internal static JsonSerializerOptions Options { get; } = Create();
 
-    internal static JsonSerializerOptions For(HttpContext context) => LegacyResponses.AreOn(context) ? LegacyResponses.Options : Options;
-
     /// <summary>An endpoint filter.</summary>
     internal static async ValueTask<object?> WriteAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         var reply = await next(context).ConfigureAwait(false);
         if (reply is INestedHttpResult either) reply = either.Result;
         return reply is IValueHttpResult { Value: { } value } and IStatusCodeHttpResult { StatusCode: var status }
-            ? TypedResults.Json(value, For(context.HttpContext), statusCode: status)
+            ? TypedResults.Json(value, Options, statusCode: status)
             : reply;
     }
 

@@ -17,7 +17,7 @@ internal sealed class Versioned<T>(T body, long version, EntityTags? known = nul
         var unchanged = known?.Contains(version) == true;
         httpContext.Response.StatusCode = unchanged ? StatusCodes.Status304NotModified : status;
         if (unchanged) return Task.CompletedTask;
-        return httpContext.Response.WriteAsJsonAsync(body, JsonReplies.For(httpContext), httpContext.RequestAborted);
+        return httpContext.Response.WriteAsJsonAsync(body, JsonReplies.Options, httpContext.RequestAborted);
     }
 
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder)

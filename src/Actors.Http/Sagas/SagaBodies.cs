@@ -108,11 +108,7 @@ internal static class SagaBodies
         retry.Delay.TotalSeconds,
         retry.DelayFactor,
         retry.DelayMax.TotalSeconds,
-        retry.RetriedCodes,
-        FirstSeconds: retry.Delay.TotalSeconds,
-        Factor: retry.DelayFactor,
-        MaxSeconds: retry.DelayMax.TotalSeconds,
-        Codes: retry.RetriedCodes);
+        retry.RetriedCodes);
 
     internal static JsonElement Json(string text) => JsonSerializer.Deserialize<JsonElement>(text, JsonReplies.Options);
 
@@ -370,18 +366,10 @@ internal static class SagaBodies
     /// <param name="DelayFactor">Each further delay is this many times as long.</param>
     /// <param name="DelayMaxSeconds">The longest delay.</param>
     /// <param name="RetriedCodes">The codes of refusals that are retried too.</param>
-    /// <param name="FirstSeconds">Deprecated. Use 'delaySeconds'.</param>
-    /// <param name="Factor">Deprecated. Use 'delayFactor'.</param>
-    /// <param name="MaxSeconds">Deprecated. Use 'delayMaxSeconds'.</param>
-    /// <param name="Codes">Deprecated. Use 'retriedCodes'.</param>
     internal sealed record SagaRetryBody(
         int Attempts,
         double DelaySeconds,
         double DelayFactor,
         double DelayMaxSeconds,
-        IReadOnlyList<string> RetriedCodes,
-        double FirstSeconds,
-        double Factor,
-        double MaxSeconds,
-        IReadOnlyList<string> Codes);
+        IReadOnlyList<string> RetriedCodes);
 }

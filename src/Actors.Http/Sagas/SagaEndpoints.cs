@@ -1,4 +1,3 @@
-using Actors.Compatibility;
 using Actors.Feed;
 using Actors.Requests;
 using Actors.Security;
@@ -212,7 +211,6 @@ internal static class SagaEndpoints
     }
 
     private static async Task<Ok<ListBody<SagaBody>>> ListAsync(
-        HttpContext http,
         ActorsClient actors,
         SagaFilter filter,
         QueryWord<SagaOrder> order,
@@ -224,7 +222,7 @@ internal static class SagaEndpoints
         {
             Limit = page.Limit,
             Cursor = page.Cursor,
-            IsSummary = view.IsSummary ?? !LegacyResponses.AreOn(http),
+            IsSummary = view.IsSummary ?? true,
             Order = order.Value,
         };
         var found = await actors.Sagas.ListAsync(request, cancellationToken).ConfigureAwait(false);

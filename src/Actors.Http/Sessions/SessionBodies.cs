@@ -20,8 +20,7 @@ internal static class SessionBodies
         session.Leases,
         session.Leases is null ? null : session.Locks,
         session.Metadata,
-        session.Version,
-        Holds: session.Leases);
+        session.Version);
 
     internal static SessionNoteBody Of(SessionNote note) => new(note.Sequence, note.Subject, note.LeaseId, note.Kind, note.Reason);
 
@@ -62,7 +61,6 @@ internal static class SessionBodies
     /// <param name="Locks">The locks that the leases are for, at most 1,000. Left out in lists.</param>
     /// <param name="Metadata">What the owner gave for information.</param>
     /// <param name="Version">Rises with every change.</param>
-    /// <param name="Holds">Deprecated. Use 'leases'.</param>
     internal sealed record SessionBody(
         string SessionId,
         SessionState State,
@@ -74,8 +72,7 @@ internal static class SessionBodies
         int? Leases,
         IReadOnlyList<string>? Locks,
         ImmutableSortedDictionary<string, string> Metadata,
-        long Version,
-        int? Holds);
+        long Version);
 
     internal enum SessionState
     {

@@ -46,8 +46,7 @@ internal sealed class PlanCheck(
             var who = others.Count == 0 ? $"The silo {first} has" : $"The silo {first} and {others.Count} more have";
             return Refuse(
                 $"{who} not opened the database '{id}'.",
-                "Add its address to the settings of every silo, and restart them. If it is there, check that they can reach it. "
-                + "A silo that has its own IRecordDatabase must run without it while slots move.");
+                "Add its address to the settings of every silo, and restart them. If it is there, check that they can reach it.");
         }
 
         return null;

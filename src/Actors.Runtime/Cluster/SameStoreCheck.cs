@@ -49,7 +49,7 @@ internal sealed class StoreIdService(GrainId id, Silo silo, ILoggerFactory logge
 {
     public Task<string?> GetAsync() => Task.FromResult(store.SharedIds);
 
-    public Task<string[]> ListOpenAsync() => Task.FromResult(store.HasLimits ? [] : store.Growth.OpenIds.ToArray());
+    public Task<string[]> ListOpenAsync() => Task.FromResult(store.Growth.OpenIds.ToArray());
 }
 
 /// <summary>The store of one silo.</summary>
@@ -60,7 +60,7 @@ internal interface IStoreIdService : IGrainService
     [Alias("Get")]
     Task<string?> GetAsync();
 
-    /// <summary>Returns the ids of the databases that the silo has opened, also of spares. None if it has a wrapper around them.</summary>
+    /// <summary>Returns the ids of the databases that the silo has opened, also of spares.</summary>
     [Alias("ListOpen")]
     Task<string[]> ListOpenAsync();
 }

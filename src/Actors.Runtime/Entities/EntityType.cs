@@ -2,9 +2,9 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Commands;
-using Actors.Compatibility;
 using Actors.Contracts;
 using Actors.Records;
+using Actors.Upgrades;
 
 namespace Actors.Entities;
 

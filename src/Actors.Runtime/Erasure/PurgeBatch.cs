@@ -16,7 +16,7 @@ internal sealed partial class PurgeBatch(
     /// <summary>Other silos read the end of the feed every 100 ms, and then drop the events that they have in memory.</summary>
     private static readonly TimeSpan TailDelay = TimeSpan.FromMilliseconds(500);
 
-    private StoreEraser Eraser => store.Eraser ?? throw new NotSupportedException("The database driver of this silo cannot purge.");
+    private StoreEraser Eraser => store.Eraser;
 
     internal async Task<Dictionary<RecordKey, Clearing>> EraseAsync(
         ImmutableArray<PurgeTarget> targets, ClearRecord request, CancellationToken cancellationToken)

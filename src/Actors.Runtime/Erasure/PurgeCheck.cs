@@ -12,12 +12,6 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
     internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
     {
         if (PurgeRules.Validate(request) is { } invalid) return invalid;
-        if (administration.Eraser is null)
-        {
-            return new Refusal(
-                ActorsErrorCode.NotSupported, "This driver cannot purge. Nothing was changed. Use SQLite or PostgreSQL without a wrapper.");
-        }
-
         if (await administration.AskAsync(one => one.Growth.FindRestAsync(cancellationToken)) is null)
         {
             return new Refusal(

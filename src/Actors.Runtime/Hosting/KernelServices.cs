@@ -1,5 +1,4 @@
 using Actors.Cluster;
-using Actors.Compatibility;
 using Actors.Memory;
 using Actors.Pausing;
 using Actors.Placement;
@@ -68,7 +67,7 @@ internal static class KernelServices
         services.AddHostedService<InstrumentsStartup>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, StartupTaskGate>();
         if (!BuildTool.IsRunning) services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinSteps>();
-        services.AddSingleton<ISiloStoppingHandler, LegacyStoppingHandlers>().AddSingleton<SiloEnding>();
+        services.AddSingleton<SiloEnding>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
     }
 
@@ -78,7 +77,6 @@ internal static class KernelServices
         services.AddActorsOptions<RecordStoreOptions, RecordStoreOptionsValidator>("Actors:Storage");
         services.TryAddSingleton(DatabaseHosts.Create);
         services.TryAddSingleton(CreateStore);
-        services.TryAddSingleton<IRecordStore>(provider => provider.GetRequiredService<RecordStore>());
         services.AddSingleton<StoreRecords>().AddSingleton<StoreListings>().AddSingleton<StoreEvents>().AddSingleton<StoreAdministration>();
         services.AddHostedService<StorageStartup>();
         services.AddSingleton<OtherSilos>().AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReleaseCheck>();
@@ -94,8 +92,7 @@ internal static class KernelServices
         if (databases.DistinctBy(database => database.GetType()).Count() > 1)
         {
             // The records would be distributed over all of them.
-            throw new ActorsSetupException("Different kinds of stores were chosen. Use only one of UsePostgres, UseSqlite and UseMemory. "
-                + "Register your own IRecordDatabase in their place, inside the callback that adds Actors.");
+            throw new ActorsSetupException("Different kinds of stores were chosen. Use only one of UsePostgres, UseSqlite and UseMemory.");
         }
 
         return new RecordStore(

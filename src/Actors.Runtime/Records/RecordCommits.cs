@@ -247,7 +247,7 @@ internal sealed class RecordCommits<TState>(
 
     /// <summary>
     /// Nothing was written, because a user's transaction holds the row. Keeps the commands for the next attempt, together with new ones. After
-    /// <see cref="IRecordStore.BusyRetryMax"/> all of them are refused.
+    /// <see cref="RecordStore.BusyRetryMax"/> all of them are refused.
     /// </summary>
     private async Task PutOffAsync(List<PendingCommand<TState>> batch)
     {

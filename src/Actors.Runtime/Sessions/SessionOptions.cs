@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Actors.Hosting;
 using Microsoft.Extensions.Options;
 
@@ -7,10 +6,6 @@ namespace Actors.Sessions;
 /// <summary>Options for sessions. Section <c>Actors:Sessions</c>.</summary>
 public sealed class SessionOptions
 {
-    // Settings are read in the order of the properties, so LeasesMax wins if both are set.
-    [Obsolete("Use LeasesMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public int HoldsMax { get => LeasesMax; set => LeasesMax = value; }
-
     /// <summary>
     /// The maximum number of leases that belong to one session. More are refused with <see cref="ActorsErrorCode.TooManyLocks"/>. Each one uses
     /// memory on the session's silo. 1 to 1,000,000. Default: 10,000.

@@ -28,15 +28,13 @@ public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
     /// <inheritdoc/>
     public bool KeepsEventMetadata => true;
 
-    public string Id => WrapperProbe.ReportId(this, _id);
+    public string Id => _id;
 
     IStartIndex IStoreDriver.Starts => new MemoryStartIndex(_tables, _gate);
 
     IEntryIndex IStoreDriver.Entries => _entries;
 
     IDatabaseEraser IStoreDriver.Eraser => new MemoryEraser(_tables, _gate);
-
-    string? IStoreDriver.Limits => null;
 
     IStoreMember IStoreDriver.Member => _member;
 
@@ -45,7 +43,6 @@ public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
     public Task<IReadOnlyList<WriteResult>> CommitAsync(IReadOnlyList<RecordWrite> writes)
     {
         ArgumentNullException.ThrowIfNull(writes);
-        WrapperProbe.Report(_member, writes);
         var results = new WriteResult[writes.Count];
         lock (_gate)
         {

@@ -30,7 +30,7 @@ internal sealed partial class StoreOpening(
             // An empty database may be at the address of the missing member, and must then stay empty for its restore.
             if (database.Facts is { } facts && !(facts.IsEmpty && isMemberMissing))
             {
-                await MigrateAsync(index, _lineup.Slots[index], cancellationToken).ConfigureAwait(false);
+                await databases[index].MigrateAsync(_lineup.Slots[index], cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
@@ -101,16 +101,10 @@ internal sealed partial class StoreOpening(
         if (ExplainLate(index, facts) is { } fault) throw members[index].Refuse(fault);
         var slots = IsPlacedFounder(index) ? _lineup.Slots[index] : SlotRange.Parse(facts.Slots);
         router.SetSlots(index, slots);
-        await MigrateAsync(index, slots, cancellationToken).ConfigureAwait(false);
+        await databases[index].MigrateAsync(slots, cancellationToken).ConfigureAwait(false);
         router.Update();
         if (facts.Members is null && IsPlacedFounder(index)) await JoinAsync(index, cancellationToken).ConfigureAwait(false);
         LogOpened(members[index].Place);
-    }
-
-    private async Task MigrateAsync(int index, SlotRange slots, CancellationToken cancellationToken)
-    {
-        await databases[index].MigrateAsync(slots, cancellationToken).ConfigureAwait(false);
-        if (databases[index].Limits is { } limits) LogLimits(limits);
     }
 
     private string? ExplainLate(int index, DatabaseFacts facts)
@@ -135,7 +129,4 @@ internal sealed partial class StoreOpening(
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Place} is available now.")]
     private partial void LogOpened(string place);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Limits}")]
-    private partial void LogLimits(string limits);
 }

@@ -35,8 +35,6 @@ internal sealed class StorePause(RecordStore store)
 
     private async Task<List<(IStoreMember Member, DatabaseEpoch Epoch)>> FindPausedAsync(CancellationToken cancellationToken)
     {
-        // A user's own database has no pause, and need not have an id.
-        if (store.FirstMember is PlainMember) return [];
         var answers = await Task.WhenAll(store.Map.MemberIds.Select(id => AskAsync(id, cancellationToken))).ConfigureAwait(false);
         return [.. answers.Where(answer => answer.Epoch.IsPaused)];
     }

@@ -48,9 +48,6 @@ internal enum StoreKind
     Memory = 1,
     Sqlite = 2,
     Postgres = 3,
-
-    /// <summary>An application's own <see cref="IRecordDatabase"/>.</summary>
-    Custom = 4,
 }
 
 /// <summary>What a database is to its store.</summary>

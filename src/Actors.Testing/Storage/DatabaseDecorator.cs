@@ -6,7 +6,7 @@ namespace Actors.Testing.Storage;
 /// <summary>Forwards all calls to another database. Derive from it to change some of them.</summary>
 public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase, IStoreDriver
 {
-    private readonly IStoreDriver _driver = ForeignDriver.Of(inner);
+    private readonly IStoreDriver _driver = IStoreDriver.Of(inner);
 
     /// <summary>The wrapped database.</summary>
     protected IRecordDatabase Inner { get; } = inner;
@@ -26,8 +26,6 @@ public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase
     IEntryIndex IStoreDriver.Entries => _driver.Entries;
 
     IDatabaseEraser IStoreDriver.Eraser => _driver.Eraser;
-
-    string? IStoreDriver.Limits => _driver.Limits;
 
     IStoreMember IStoreDriver.Member => _driver.Member;
 

@@ -5,7 +5,6 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Actors.Commands;
-using Actors.Compatibility;
 using Actors.Contracts;
 using Actors.Entities;
 

@@ -22,7 +22,7 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     internal ActorsClient Client => _host.Services.GetRequiredService<ActorsClient>();
 
-    internal IRecordStore Store => _host.Services.GetRequiredService<IRecordStore>();
+    internal RecordStore Store => _host.Services.GetRequiredService<RecordStore>();
 
     internal static async Task<BenchSilo> StartAsync(
         BenchDatabase database, AdoNetPeer peer, CancellationToken cancellationToken, Action<ActorsBuilder>? more = null)

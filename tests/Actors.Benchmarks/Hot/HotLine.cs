@@ -36,7 +36,7 @@ internal static class HotLine
     private static long Total(Adder[] adders) => adders.Sum(adder => adder.Acknowledged);
 
     // From the database, past the grain.
-    private static async Task CheckAsync(IRecordStore store, long acknowledged, CancellationToken cancellationToken)
+    private static async Task CheckAsync(RecordStore store, long acknowledged, CancellationToken cancellationToken)
     {
         var stored = (await store.ReadAsync(RecordKey.Create(Kind, Key), cancellationToken)).Record?.State ?? "{}";
         using var json = JsonDocument.Parse(stored);

@@ -15,6 +15,9 @@ internal static class Recordings
         .Where(folder => File.Exists(Path.Combine(folder, "PublicAPI.Shipped.txt")))
         .Select(folder => Assembly.Load(Path.GetFileName(folder)));
 
+    /// <summary>The newest recorded release. Programs that follow its manual must keep working.</summary>
+    internal static string Last => Since("0.1.0").Select(row => row.Data).MaxBy(name => Version.Parse(name.Split('-')[0]))!;
+
     /// <summary>Returns this release and all later ones.</summary>
     internal static TheoryData<string> Since(string first)
     {
@@ -40,20 +43,21 @@ internal static class Recordings
     internal static void Write(string file, IEnumerable<string> lines)
         => Write(file, string.Join('\n', lines.Distinct().Order(StringComparer.Ordinal)));
 
-    /// <summary>Fails unless this build has every line that the release recorded.</summary>
-    internal static void AssertKept(string release, string file, IEnumerable<string> current)
+    /// <summary>Fails unless this build has every line that the last release recorded, except those that it has given up.</summary>
+    internal static void AssertKept(string file, IEnumerable<string> current, Func<string, bool>? isKept = null)
     {
-        var released = File.ReadAllLines(PathOf(release, file));
+        var released = File.ReadAllLines(PathOf(Last, file)).Where(isKept ?? (_ => true)).ToList();
         Assert.NotEmpty(released);
-        AssertNoBreaks(release, file, released.Except(current).Select(line => $"gone or changed: {line}"));
+        AssertNoBreaks(file, released.Except(current).Select(line => $"gone or changed: {line}"));
     }
 
-    internal static void AssertNoBreaks(string release, string file, IEnumerable<string> breaks)
+    internal static void AssertNoBreaks(string file, IEnumerable<string> breaks)
     {
         var found = string.Join('\n', breaks);
         Assert.True(
             found.Length == 0,
-            $"This build breaks programs written against {release}:\n{found}\n"
-            + $"Keep the released form, and add the new one beside it. Do not edit tests/releases/{release}/{file}.");
+            $"This build breaks programs written against {Last}:\n{found}\n"
+            + "Keep the released form. If users gain from the break, list it in this test, and add a step to docs/upgrading.md. "
+            + $"Do not edit tests/releases/{Last}/{file}.");
     }
 }

@@ -4,16 +4,12 @@ public sealed class ReleasedCommandTests(CommandHelp help) : IClassFixture<Comma
 {
     private const string CommandsFile = "commands.json";
 
-    // 0.1.0 had no command.
-    public static TheoryData<string> Releases => Recordings.Since("0.2.0");
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void Every_released_command_line_is_accepted(string release)
+    [Fact]
+    public void Every_released_command_line_is_accepted()
     {
-        var released = ActorsJson.Read<Dictionary<string, CommandSyntax>>(Recordings.Read(release, CommandsFile));
+        var released = ActorsJson.Read<Dictionary<string, CommandSyntax>>(Recordings.Read(Recordings.Last, CommandsFile));
         Assert.NotEmpty(released);
-        Recordings.AssertNoBreaks(release, CommandsFile, released.SelectMany(command => FindBreaks(command.Key, command.Value)));
+        Recordings.AssertNoBreaks(CommandsFile, released.SelectMany(command => FindBreaks(command.Key, command.Value)));
     }
 
     [Fact]

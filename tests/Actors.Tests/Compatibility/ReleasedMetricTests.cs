@@ -9,19 +9,15 @@ public sealed class ReleasedMetricTests(ScrapedSilo silo)
     private const string InstrumentsFile = "metrics.txt";
     private const string SeriesFile = "prometheus.txt";
 
-    public static TheoryData<string> Releases => Recordings.Since("0.1.0");
+    [Fact]
+    public async Task Every_released_instrument_is_published()
+        => Recordings.AssertKept(InstrumentsFile, await FindInstrumentsAsync(), IsKept);
 
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task Every_released_instrument_is_published(string release)
-        => Recordings.AssertKept(release, InstrumentsFile, await FindInstrumentsAsync());
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task A_silo_exports_every_released_series(string release)
+    [Fact]
+    public async Task A_silo_exports_every_released_series()
     {
-        var released = await File.ReadAllLinesAsync(Recordings.PathOf(release, SeriesFile), TestContext.Current.CancellationToken);
-        Recordings.AssertKept(release, SeriesFile, await silo.ScrapeAsync(released));
+        var released = await File.ReadAllLinesAsync(Recordings.PathOf(Recordings.Last, SeriesFile), Cancel);
+        Recordings.AssertKept(SeriesFile, await silo.ScrapeAsync([.. released.Where(IsKept)]), IsKept);
     }
 
     [Fact]
@@ -43,6 +39,9 @@ public sealed class ReleasedMetricTests(ScrapedSilo silo)
         Assert.Empty(samples.Except(series));
         Recordings.Write(SeriesFile, series);
     }
+
+    /// <summary>The one deliberate break is actors.store.units, which was another name of actors.store.writes.</summary>
+    internal static bool IsKept(string line) => !line.Replace('_', '.').Contains("actors.store.units", StringComparison.Ordinal);
 
     private static async Task<List<string>> FindInstrumentsAsync() => [.. (await PublishedInstruments.FindAsync()).Select(Describe)];
 

@@ -6,29 +6,22 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Compatibility;
 
-/// <summary><see cref="OpenApiDocumentTests"/> holds the document against the endpoints; this holds it against the releases.</summary>
-public sealed class ReleasedRouteTests(HttpNode node) : IClassFixture<HttpNode>
+/// <summary><see cref="OpenApiDocumentTests"/> holds the document against the endpoints; this holds it against the last release.</summary>
+public sealed partial class ReleasedRouteTests(HttpNode node) : IClassFixture<HttpNode>
 {
     private const string DocumentFile = "openapi.json";
     private const string RoutesFile = "routes.txt";
 
-    public static TheoryData<string> Releases => Recordings.Since("0.1.0");
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task The_api_keeps_what_a_release_documented(string release)
+    [Fact]
+    public async Task The_api_keeps_what_the_last_release_documented()
     {
-        var released = JsonNode.Parse(Recordings.Read(release, DocumentFile))!;
+        var released = JsonNode.Parse(Recordings.Read(Recordings.Last, DocumentFile))!;
         var breaks = OpenApiComparison.FindBreaks(released, JsonNode.Parse(await ReadDocumentAsync())!);
-
-        // Errata are mistakes of the release's document. Superseded is what the next release contradicted.
-        Regex[] known = [.. ReadPatterns(release, "errata.json"), .. ReadPatterns(release, "superseded.json")];
-        Recordings.AssertNoBreaks(release, DocumentFile, breaks.Where(found => !known.Any(pattern => pattern.IsMatch(found))));
+        Recordings.AssertNoBreaks(DocumentFile, breaks.Where(found => !DeliberateBreak().IsMatch(found)));
     }
 
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void Every_released_route_is_mapped(string release) => Recordings.AssertKept(release, RoutesFile, ReadRoutes());
+    [Fact]
+    public void Every_released_route_is_mapped() => Recordings.AssertKept(RoutesFile, ReadRoutes());
 
     [Fact]
     [Trait("Category", "Record")]
@@ -54,9 +47,7 @@ public sealed class ReleasedRouteTests(HttpNode node) : IClassFixture<HttpNode>
            from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["*"]
            select $"{method} /{endpoint.RoutePattern.RawText!.Trim('/')}";
 
-    private static IEnumerable<Regex> ReadPatterns(string release, string file)
-    {
-        if (!File.Exists(Recordings.PathOf(release, file))) return [];
-        return JsonNode.Parse(Recordings.Read(release, file))!.AsObject().Select(entry => new Regex($"^(?:{entry.Key})$"));
-    }
+    // The last release's document calls these members deprecated.
+    [GeneratedRegex(@"\b(holds|firstSeconds|factor|maxSeconds|codes)\b")]
+    private static partial Regex DeliberateBreak();
 }

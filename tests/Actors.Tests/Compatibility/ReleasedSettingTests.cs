@@ -12,6 +12,9 @@ public sealed partial class ReleasedSettingTests
 {
     private const string SettingsFile = "settings.txt";
 
+    private static readonly string[] DeliberateBreaks =
+        ["Actors:Defaults", "Actors:Http:LegacyResponses", "Actors:Sagas:GuessRefusals", "Actors:Sessions:HoldsMax"];
+
     // The members of a nested object are read only if it exists. The server is never started, so it calls none of these addresses.
     private static readonly Dictionary<string, string?> NestedObjects = new()
     {
@@ -35,11 +38,9 @@ public sealed partial class ReleasedSettingTests
         ["ConnectionStrings:actors-postgres"] = "Host=db.invalid",
     };
 
-    public static TheoryData<string> Releases => Recordings.Since("0.1.0");
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task Every_released_setting_is_read(string release) => Recordings.AssertKept(release, SettingsFile, await FindAsync());
+    [Fact]
+    public async Task Every_released_setting_is_read()
+        => Recordings.AssertKept(SettingsFile, await FindAsync(), setting => !DeliberateBreaks.Contains(setting));
 
     [Fact]
     [Trait("Category", "Record")]

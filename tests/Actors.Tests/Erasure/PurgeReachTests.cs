@@ -89,7 +89,7 @@ public sealed class PurgeReachTests
     public async Task A_purge_by_tag_reaches_the_receipts_of_a_saga_that_was_deleted(bool encrypts)
     {
         await using var host = await StartAsync(encrypts: encrypts);
-        var store = host.Services.GetRequiredService<IRecordStore>();
+        var store = host.Services.GetRequiredService<RecordStore>();
         var steps = new Dictionary<string, string>();
         foreach (var id in (string[])["ada", "bob"])
         {

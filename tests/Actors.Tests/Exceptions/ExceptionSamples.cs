@@ -2,7 +2,6 @@ using System.Collections;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Actors.Tests.Compatibility;
 
 namespace Actors.Tests.Exceptions;
 
@@ -18,7 +17,7 @@ internal static class ExceptionSamples
 
     internal static Exception Create(string name)
     {
-        var constructor = Types[name].GetConstructors(WireContract.OwnMembers).MaxBy(found => found.GetParameters().Length)!;
+        var constructor = Types[name].GetConstructors(WireSamples.OwnMembers).MaxBy(found => found.GetParameters().Length)!;
         var exception = (Exception)constructor.Invoke([.. constructor.GetParameters().Select(ArgumentFor)]);
         foreach (var property in OwnPropertiesOf(exception).Where(property => property.CanWrite))
         {

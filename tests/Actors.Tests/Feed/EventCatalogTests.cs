@@ -63,7 +63,7 @@ public sealed partial class EventCatalogTests
         await bench.StartAsync();
         await (await bench.ActivateAsync()).AddAsync(1);
         var events = new EventSelection(kind, [.. types.Split(',', StringSplitOptions.RemoveEmptyEntries)]);
-        return await EventCatalog.ValidateAsync(events, new(bench.Store, bench.Store), TestContext.Current.CancellationToken);
+        return await EventCatalog.ValidateAsync(events, new(bench.Store), TestContext.Current.CancellationToken);
     }
 
     [GeneratedRegex(@"(Events|Machine|Draft|Decisions|Waits)\.cs$|Sagas.Machine.")]

@@ -66,7 +66,7 @@ public sealed class EventHopTests
     [Theory]
     [InlineData(4, 9, 4)]
     [InlineData(0, 9, 0)]
-    public void An_event_that_a_wrapper_adds_has_the_fewest_hops_of_the_commit(int first, int second, int expected)
+    public void An_event_that_a_copy_of_a_write_adds_has_the_fewest_hops_of_the_commit(int first, int second, int expected)
     {
         var write = WriteOf([], first, second);
 

@@ -16,7 +16,7 @@ public sealed class EventNamesTests
         var time = TimeProvider.System;
         await using var store = new RecordStore([new MemoryDatabase(time)], new RecordStoreOptions(), time);
         await store.MigrateAsync(Cancel);
-        using var names = new EventNames(new(store, store), new OneRename(), time);
+        using var names = new EventNames(new(store), new OneRename(), time);
         using var startup = new EventNamesStartup(names, NullLogger<EventNamesStartup>.Instance);
         var lifecycle = new SiloLifecycleSubject(NullLogger<SiloLifecycleSubject>.Instance);
         startup.Participate(lifecycle);

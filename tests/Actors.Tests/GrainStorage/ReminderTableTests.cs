@@ -17,7 +17,7 @@ public sealed class ReminderTableTests : IAsyncLifetime
     public ReminderTableTests()
     {
         _store = new RecordStore([_faulty, new MemoryDatabase(TimeProvider.System), new MemoryDatabase(TimeProvider.System)], new RecordStoreOptions(), TimeProvider.System);
-        _table = new ActorsReminderTable(new(_store, _store), new GrainRecords(new(_store, _store), TimeProvider.System));
+        _table = new ActorsReminderTable(new(_store), new GrainRecords(new(_store), TimeProvider.System));
     }
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;

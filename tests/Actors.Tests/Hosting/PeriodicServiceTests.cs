@@ -17,7 +17,7 @@ public sealed class PeriodicServiceTests : IEventConsumer
     {
         await using var bench = new CellBench();
         var (time, log) = (new FakeTimeProvider(), new FakeLogger<PurgeService>());
-        using var service = new PurgeService(new(bench.Store, bench.Store), [this], Options.Create(new SweepOptions()), time, log);
+        using var service = new PurgeService(new(bench.Store), [this], Options.Create(new SweepOptions()), time, log);
         await service.StartAsync(Cancel);
         await Eventually.HoldsAsync(() => Task.FromResult(log.Collector.Count == 1));
 

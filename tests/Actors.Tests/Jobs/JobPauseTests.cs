@@ -5,7 +5,7 @@ using Actors.Sagas;
 using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Testing;
-using Actors.Tests.Restores;
+using Actors.Testing.Storage;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Jobs.Errands;
@@ -56,7 +56,7 @@ public sealed class JobPauseTests : IAsyncDisposable
         await Jobs.UntilCountAsync("mail", JobStatus.Succeeded, 5);
 
         IRecordDatabase WithoutIndex(IServiceProvider services)
-            => new DatabaseWrapper(database ??= new MemoryDatabase(services.GetRequiredService<TimeProvider>()));
+            => new WithoutQueueIndex(database ??= new MemoryDatabase(services.GetRequiredService<TimeProvider>()));
     }
 
     [Fact]
@@ -188,7 +188,7 @@ public sealed class JobPauseTests : IAsyncDisposable
         => Eventually.HoldsAsync(async () => await DescribeLockAsync(name) is { Holders.IsEmpty: true, Waiting: 0 }, "the lock is free");
 
     private async Task<long> VersionAsync(string id)
-        => (await _host.Services.GetRequiredService<IRecordStore>().ReadAsync(RecordKey.Create("saga/mail", id), Cancel)).Record!.Version;
+        => (await _host.Services.GetRequiredService<RecordStore>().ReadAsync(RecordKey.Create("saga/mail", id), Cancel)).Record!.Version;
 
     private async Task StartAsync(Action<ActorsBuilder> configure) => _host = await ActorsTestHost.StartAsync(actors =>
     {
@@ -213,7 +213,7 @@ public sealed class JobPauseTests : IAsyncDisposable
         }
     }
 
-    private sealed class WithoutPauses(IRecordDatabase inner, Outage outage) : DatabaseWrapper(inner)
+    private sealed class WithoutPauses(IRecordDatabase inner, Outage outage) : DatabaseDecorator(inner)
     {
         public override Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
         {

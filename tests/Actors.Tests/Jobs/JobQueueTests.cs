@@ -5,7 +5,6 @@ using Actors.Sagas;
 using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Testing;
-using Actors.Tests.Restores;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Jobs.Errands;
@@ -238,12 +237,12 @@ public sealed class JobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Behind_a_wrapper_of_the_store_sweepers_start_the_jobs()
+    public async Task Without_an_index_of_the_queue_sweepers_start_the_jobs()
     {
         await StartAsync(actors =>
         {
             actors.Services.AddSingleton<IRecordDatabase>(
-                provider => new DatabaseWrapper(new MemoryDatabase(provider.GetRequiredService<TimeProvider>())));
+                provider => new WithoutQueueIndex(new MemoryDatabase(provider.GetRequiredService<TimeProvider>())));
             actors.AddJob<SendMail, Mail>(job => job.ConcurrencyMax(1)).AddJob<SendReset, Reset>(job => job.Hold(_ => "reset"));
         });
         Assert.False(_host.Services.GetRequiredService<StoreListings>().CanScanEntries);
@@ -276,7 +275,7 @@ public sealed class JobQueueTests : IAsyncDisposable
 
     private async Task<long[]> VersionsAsync(IEnumerable<string> ids)
     {
-        var store = _host.Services.GetRequiredService<IRecordStore>();
+        var store = _host.Services.GetRequiredService<RecordStore>();
         var rows = await Task.WhenAll(ids.Select(id => store.ReadAsync(RecordKey.Create("saga/mail", id), Cancel)));
         return [.. rows.Select(row => row.Record!.Version)];
     }

@@ -103,7 +103,7 @@ public sealed partial class LayeringTests
     public void No_type_of_the_kernel_reaches_a_feature_through_other_types()
     {
         // Every other folder is a feature, so that a new one is checked too.
-        string[] helpers = ["Compatibility", "Contracts", "Hosting", "Memory", "Placement", "Telemetry"];
+        string[] helpers = ["Contracts", "Hosting", "Memory", "Placement", "Telemetry"];
         var folders = new DirectoryInfo(Path.Combine(Repository.Root, "src", "Actors.Runtime")).GetDirectories();
         var paths = Paths(KernelFolders, [.. folders.Select(folder => folder.Name).Except([.. KernelFolders, .. helpers])]).ToList();
         Assert.True(paths.Count == 0, string.Join('\n', paths));
@@ -181,10 +181,7 @@ public sealed partial class LayeringTests
     public void No_interface_of_storage_has_a_default()
     {
         var methods = typeof(RecordStore).Assembly.GetTypes().Where(type => type.IsInterface).SelectMany(type => type.GetRuntimeMethods());
-        // Released wrappers lack this one. If it is forgotten, writes are refused, and nothing is lost.
-        const string Declared = "get_KeepsEventMetadata";
-        Assert.DoesNotContain(
-            methods, method => !method.IsAbstract && method.Name != Declared);
+        Assert.DoesNotContain(methods, method => !method.IsAbstract && !method.IsStatic);
     }
 
     [Fact]

@@ -21,8 +21,8 @@ public sealed class MetricReferenceTests(ScrapedSilo silo)
     [Fact]
     public async Task The_labels_are_those_that_a_silo_exports()
     {
-        var released = File.ReadAllLines(Recordings.PathOf("0.2.0", "prometheus.txt"));
-        var exported = await silo.ScrapeAsync(released);
+        var released = File.ReadAllLines(Recordings.PathOf(Recordings.Last, "prometheus.txt")).Where(ReleasedMetricTests.IsKept);
+        var exported = await silo.ScrapeAsync([.. released]);
         var rows = Rows.Where(row => exported.Contains(SeriesOf(row))).ToList();
 
         var actual = from row in rows

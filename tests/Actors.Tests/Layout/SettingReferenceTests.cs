@@ -27,8 +27,7 @@ public sealed partial class SettingReferenceTests
 {
     private const string Page = "settings.md";
 
-    private static readonly string[] OlderSpellings =
-        ["Actors:Sessions:HoldsMax", "ConnectionStrings:actors-postgres", "ConnectionStrings:actors-redis"];
+    private static readonly string[] OlderSpellings = ["ConnectionStrings:actors-postgres", "ConnectionStrings:actors-redis"];
 
     // These defaults depend on the heap, and on whether there is a cluster.
     private static readonly string[] Computed = ["Actors:Http:BodyBytesMax", "Actors:Storage:Provider"];

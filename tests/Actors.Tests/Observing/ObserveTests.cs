@@ -94,7 +94,7 @@ public sealed class ObserveTests(ObservedNode node) : IClassFixture<ObservedNode
         await early.NextAsync();
 
         // As a second activation would.
-        var store = node.Host.Services.GetRequiredService<IRecordStore>();
+        var store = node.Host.Services.GetRequiredService<RecordStore>();
         var row = (await store.ReadAsync(RecordKey.Create("entity/basket", "outdated"), Cancel)).Record!;
         var state = EntityState.Type.Read(row) with { State = EntityValue.Parse("""{"items":2}"""), Version = row.Version + 1 };
         var write = new RecordWrite { Key = row.Key, Action = WriteAction.Update, ExpectedVersion = row.Version, KeepsFacets = true };

@@ -56,15 +56,6 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
         Assert.Null(reply["additionalProperties"]);
     }
 
-    [Theory]
-    [InlineData("depot.restock.command", "Depot_Restock_Command")]
-    [InlineData("depot.restock.reply", "Depot_Restock_Reply")]
-    [InlineData("depot.restock.reply.part1", "Depot_Restock_Reply_Box_Items")]
-    [InlineData("deliver.input", "Deliver_Input")]
-    [InlineData("deliver.approval.signal", "Deliver_Approval_Signal")]
-    public async Task A_released_name_of_a_schema_refers_to_its_name_without_dots(string released, string name)
-        => Assert.Equal($"#/components/schemas/{name}", (string?)(await node.First)["components"]!["schemas"]![released]!["$ref"]);
-
     [Fact]
     public async Task The_numbers_of_a_definition_in_JSON_have_the_format_that_the_silo_reads()
     {
@@ -144,7 +135,10 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
 
         var described = (await node.ReadAsync())["components"]!["schemas"]!.AsObject().Select(schema => schema.Key);
 
-        Assert.Equal(commands.Union(signals).Order(), described.Where(name => name.Split('.')[^1] is "command" or "signal").Order());
+        var typed = described.Where(name => name.Split('_') is [_, _, "Command" or "Signal"]);
+        Assert.Equal(commands.Union(signals).Select(LettersOf).Order(), typed.Select(LettersOf).Order());
+
+        static string LettersOf(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
     }
 
     [Fact]

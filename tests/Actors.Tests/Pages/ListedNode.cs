@@ -66,7 +66,7 @@ internal sealed class ListedNode : IAsyncDisposable
     /// <summary>Stores sagas as a silo of 0.2.0 does: without their start in the index.</summary>
     internal async Task StoreAsync(IEnumerable<(string Id, SagaState State)> sagas)
     {
-        var store = Host.Services.GetRequiredService<IRecordStore>();
+        var store = Host.Services.GetRequiredService<RecordStore>();
         foreach (var some in sagas.Chunk(500))
         {
             var results = await Task.WhenAll(some.Select(saga => store.CommitAsync(new RecordWrite

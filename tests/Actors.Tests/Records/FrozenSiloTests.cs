@@ -124,7 +124,7 @@ public sealed class FrozenSiloTests : IAsyncLifetime
     [InlineData(1, false, false)]
     public void Concurrent_reads_leave_the_time_of_the_newest(int setByHours, bool slowSawIt, bool slowEndsFirst)
     {
-        var store = new StoreRecords(_bench.Store, _bench.Store);
+        var store = new StoreRecords(_bench.Store);
         var commits = new RecordCommits<Tally>(CellBench.Key, store, new RecordType<Tally>(), _time, _ => { }, blocked: null);
         var start = _time.GetUtcNow();
         commits.Start(new RecordSnapshot(null, 0, start), _time.GetTimestamp(), lag: TimeSpan.Zero);

@@ -14,7 +14,7 @@ internal sealed class TallyCell
     {
         _turns = turns;
         _cell = new RecordCell<Tally>(
-            key, new StoreRecords(store, store), type ?? new RecordType<Tally>(), time, _ => Deactivations++, () => Blocks++);
+            key, new StoreRecords(store), type ?? new RecordType<Tally>(), time, _ => Deactivations++, () => Blocks++);
     }
 
     internal int Deactivations { get; private set; }

@@ -16,7 +16,7 @@ public sealed class LegacyNode : IAsyncLifetime
 {
     internal ActorsTestHost Host { get; private set; } = null!;
 
-    internal IRecordStore Store => Host.Services.GetRequiredService<IRecordStore>();
+    internal RecordStore Store => Host.Services.GetRequiredService<RecordStore>();
 
     public async ValueTask InitializeAsync() => Host = await ActorsTestHost.StartAsync(
         actors => actors.AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly).AddEntity<Parcel>(),

@@ -55,7 +55,6 @@ internal static class OpenApiTransformers
             var property = JsonNamingPolicy.CamelCase.ConvertName(parameter.Attribute("name")!.Value);
             if (schema.Properties is null || !schema.Properties.TryGetValue(property, out var described)) continue;
             described.Description = Text(parameter);
-            if (described is OpenApiSchema own) own.Deprecated = Text(parameter).StartsWith("Deprecated.", StringComparison.Ordinal);
         }
 
         static string Text(XElement element) => string.Join(' ', element.Value.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));

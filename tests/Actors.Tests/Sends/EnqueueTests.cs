@@ -105,7 +105,7 @@ public sealed class EnqueueTests(EnqueueTests.Node node) : IClassFixture<Enqueue
         await PrintAsync("blocked", new Print { Id = "blocked-job" });
 
         var key = RecordKey.Create("entity/printer", "blocked");
-        var row = (await Host.Services.GetRequiredService<IRecordStore>().ReadAsync(key, Cancel)).Record!;
+        var row = (await Host.Services.GetRequiredService<RecordStore>().ReadAsync(key, Cancel)).Record!;
 
         Assert.NotNull(Assert.Single(EntityState.Type.Read(row).Sends!).Job);
         Assert.Throws<RecordFaultException>(() => RowFormats.Unwrap(row, latestFormat: 5));

@@ -307,7 +307,7 @@ public sealed class SendTests(SendTests.Node node) : IClassFixture<SendTests.Nod
     [Fact]
     public async Task A_list_leaves_out_an_entity_that_has_expired_and_is_not_swept_yet()
     {
-        var (store, key) = (Host.Services.GetRequiredService<IRecordStore>(), RecordKey.Create("entity/post", "unswept"));
+        var (store, key) = (Host.Services.GetRequiredService<RecordStore>(), RecordKey.Create("entity/post", "unswept"));
         var state = new EntityState { State = EntityValue.Parse("{}"), ExpiresAt = DateTimeOffset.UnixEpoch };
         await store.CommitAsync(new RecordWrite
         {

@@ -18,7 +18,7 @@ public sealed class StreamEnvelopeTests
         await host.PublishAsync("a", new PlainVisit("/a"));
         await host.FirstAsync("a");
         await host.AdvanceAsync(TimeSpan.FromDays(89));
-        var store = host.Services.GetRequiredService<IRecordStore>();
+        var store = host.Services.GetRequiredService<RecordStore>();
         await store.PurgeAsync(TimeSpan.FromDays(90), Cancel);
 
         var stored = await host.Client.Events.ReadAsync(new ReadFeed { After = "", Kind = "stream/parity" }, Cancel);

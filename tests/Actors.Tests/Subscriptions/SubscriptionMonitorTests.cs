@@ -78,7 +78,7 @@ public sealed class SubscriptionMonitorTests
     /// <summary>Stores a subscription at the end of the feed, without the checks of its grain.</summary>
     private static async Task StoreAsync(ActorsTestHost host, string name, EventSelection events)
     {
-        var store = host.Services.GetRequiredService<IRecordStore>();
+        var store = host.Services.GetRequiredService<RecordStore>();
         var lane = new LaneState { Position = (await store.FeedEndAsync(Cancel)).ToString() };
         var state = new SubscriptionState { Epoch = 1, Revision = 1, Events = events, CreatedAt = default, Lanes = [lane] };
         var write = new RecordWrite

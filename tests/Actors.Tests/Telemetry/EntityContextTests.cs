@@ -6,7 +6,6 @@ using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Testing;
 using Actors.Testing.Storage;
-using Actors.Tests.Restores;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Telemetry.Tickets;
@@ -94,41 +93,6 @@ public sealed class EntityContextTests
         var timer = StateJson.Read<StoredTimer>(Released);
 
         Assert.Equal(("t", Released), (timer.Trace, StateJson.Write(timer)));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Own_storage_that_does_not_declare_metadata_gets_traces_but_no_context(bool isDatabase)
-    {
-        var memory = new MemoryDatabase(TimeProvider.System);
-        await using var ours = new RecordStore([isDatabase ? new DatabaseWrapper(memory) : memory], new(), TimeProvider.System);
-        await ours.MigrateAsync(Cancel);
-        var records = new StoreRecords(isDatabase ? ours : new StoreWrapper(ours), ours);
-        var write = new RecordWrite { Key = RecordKey.Create(Kind, "own"), Action = WriteAction.Insert, ExpectedVersion = 0 };
-        var traced = new NewEvent("marked", "{}") { Metadata = "{}" };
-
-        var refusal = await Assert.ThrowsAsync<StoreOverloadedException>(
-            () => records.CommitAsync(write with { Events = [traced with { HasContext = true }] }));
-
-        Assert.Contains(nameof(IRecordDatabase.KeepsEventMetadata), refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(WriteResult.Committed, await records.CommitAsync(write with { Events = [traced] }));
-    }
-
-    [Fact]
-    [SecondTier]
-    public async Task A_caller_is_told_why_own_storage_refuses_its_command()
-    {
-        await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.AddEntity<Ticket>(),
-            silo => silo.Services.AddSingleton<IRecordStore>(services => new StoreWrapper(services.GetRequiredService<RecordStore>())));
-        var ticket = host.Grains.GetRecordGrain<ICommandGrain>(Kind, "refused");
-        var call = new CommandCall { Command = "mark", Body = """{"tenant":"a"}""" };
-
-        var fault = await Assert.ThrowsAsync<RecordFaultException>(() => As("a", () => ticket.ExecuteAsync(call, Cancel)));
-
-        Assert.Contains(nameof(IRecordStore.KeepsEventMetadata), fault.Message, StringComparison.Ordinal);
-        Assert.Null(await host.Client.Entities.Get<Ticket>("refused").DescribeAsync(Cancel));
     }
 
     /// <summary>Each commit of one record waits for a permit.</summary>

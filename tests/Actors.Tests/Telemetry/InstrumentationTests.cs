@@ -137,7 +137,7 @@ public sealed class InstrumentationTests
             var parcel = host.Client.Entities.Get<Parcel>(key);
             await parcel.ExecuteAsync(new Post(TimeSpan.FromDays(1)), cancellationToken: Cancel);
             await parcel.ExecuteAsync(new Stamp(), cancellationToken: Cancel);
-            var store = host.Services.GetRequiredService<IRecordStore>();
+            var store = host.Services.GetRequiredService<RecordStore>();
             var row = await store.ReadAsync(RecordKey.Create("entity/traced-parcel", key), Cancel);
             var hasTimerTrace = row.Record!.State.Contains("\"trace\"", StringComparison.Ordinal);
             return (hasTimerTrace, (await EventsOfAsync(key))[0].TraceParent is not null);

@@ -19,7 +19,7 @@ public sealed class StoredTraceTests(DeliveryNode node) : IClassFixture<Delivery
     {
         var key = RecordKey.Create("stream/released", "a");
         var write = new RecordWrite { Key = key, Action = WriteAction.Insert, ExpectedVersion = 0, Events = [new("noted", Released)] };
-        await node.Host.Services.GetRequiredService<IRecordStore>().CommitAsync(write);
+        await node.Host.Services.GetRequiredService<RecordStore>().CommitAsync(write);
 
         var batch = await Eventually.ReadAsync(
             () => node.Host.Client.Events.ReadAsync(new ReadFeed { After = "", Kind = key.Kind }, Cancel), read => !read.Events.IsEmpty);

@@ -72,7 +72,7 @@ public sealed class DueAlarmTests : IAsyncLifetime
 
     private async Task<long> VersionAsync()
     {
-        var row = await _host.Services.GetRequiredService<IRecordStore>().ReadAsync(RecordKey.Create("entity/alarm", "one"), Cancel);
+        var row = await _host.Services.GetRequiredService<RecordStore>().ReadAsync(RecordKey.Create("entity/alarm", "one"), Cancel);
         return row.Record!.Version;
     }
 }

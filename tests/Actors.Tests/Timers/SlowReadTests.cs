@@ -22,7 +22,7 @@ public sealed class SlowReadTests
         await using var bench = new CellBench(databaseTime: time);
         await bench.StartAsync();
         bench.OnRead(hasRead => time.Advance(TimeSpan.FromSeconds(hasRead == isAnswerSlow ? seconds : 0)));
-        var cell = new RecordCell<EntityState>(CellBench.Key, new StoreRecords(bench.Store, bench.Store), EntityState.Type, time, _ => { });
+        var cell = new RecordCell<EntityState>(CellBench.Key, new StoreRecords(bench.Store), EntityState.Type, time, _ => { });
         await cell.LoadAsync(TestContext.Current.CancellationToken);
         var end = time.GetUtcNow() + Delay + TimeSpan.FromSeconds(lateSeconds);
 

@@ -61,7 +61,7 @@ public sealed class TimerTests : IAsyncLifetime
     {
         await SendAsync("model", new SetAlarm("a", 3600, new Ring("foreign")));
         await SendAsync("stale", new Ring("own"));
-        var store = _host.Services.GetRequiredService<IRecordStore>();
+        var store = _host.Services.GetRequiredService<RecordStore>();
         var model = (await store.ReadAsync(RecordKey.Create("entity/alarm", "model"), Cancel)).Record!;
         var stale = (await store.ReadAsync(RecordKey.Create("entity/alarm", "stale"), Cancel)).Record!;
         var write = new RecordWrite

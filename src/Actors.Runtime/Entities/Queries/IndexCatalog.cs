@@ -48,7 +48,7 @@ internal sealed partial class IndexCatalog
 
     private EntityIndexDescription Describe(IndexDefinition index) => new(
         [.. index.Members.Select(member => member.Name)],
-        _store.Entries?.Owners.All(database => _ready.GetValueOrDefault((database, index.Id))) is true);
+        _store.Entries.Owners.All(database => _ready.GetValueOrDefault((database, index.Id))));
 
     [LoggerMessage(
         Level = LogLevel.Warning, Message = "An entity of the type '{Type}' is not indexed, because its code has thrown. Queries name it.")]

@@ -17,7 +17,7 @@ internal sealed partial class IndexService(
     private static readonly TimeProvider Pauses = TimeProvider.System;
 
     private readonly TaskCompletionSource[] _firstRounds =
-        [.. (listings.Entries?.Databases ?? []).Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))];
+        [.. listings.Entries.Databases.Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))];
 
     private int _starts;
 
@@ -55,7 +55,7 @@ internal sealed partial class IndexService(
 
     private List<Job> JobsOf(int number)
     {
-        var database = listings.Entries!.Databases[number];
+        var database = listings.Entries.Databases[number];
         var writer = new EntryWriter(store, Logger);
         var builds = from type in catalog.Indexed
                      from index in type.Indexes

@@ -17,12 +17,7 @@ internal sealed record QueryMatches(RecordPage Page, long Count, ImmutableArray<
         StoreListings store, IndexedType type, QueryPlan plan, CancellationToken cancellationToken)
     {
         var query = plan.Entries;
-        if (store.Entries is not { } indexes)
-        {
-            throw new QueryRefusedException(
-                new Refusal(ActorsErrorCode.NotSupported, "The store has no indexes. Use SQLite or PostgreSQL without a wrapper."));
-        }
-
+        var indexes = store.Entries;
         var reads = await store.AskAsync(_ => indexes.ReadAsync(query, cancellationToken));
         if (reads.Any(read => read.Registration is not { IsUsable: true })) throw Incomplete(type, plan, "is being built");
         if (reads.Any(read => read.Marked.HasMore))

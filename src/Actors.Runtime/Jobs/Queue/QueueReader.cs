@@ -46,7 +46,7 @@ internal sealed partial class QueueReader(StoreListings store, ILogger logger)
     internal async Task<List<T>> AskAllAsync<T>(Func<IEntryScanner, UnitSet, Task<T>> scan)
         where T : class
     {
-        var entries = store.Entries ?? throw new InvalidOperationException("The store of this silo cannot scan the queue of jobs.");
+        var entries = store.Entries;
         List<int> owners = [.. entries.Owners];
         if (owners is [var only]) return [await store.AskAsync(_ => entries.ScanAsync(only, scan))];
 

@@ -63,7 +63,7 @@ public sealed class CommandCommitTests : IAsyncDisposable
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await _bench.StartAsync();
-        var store = new StoreRecords(_bench.Store, _bench.Store);
+        var store = new StoreRecords(_bench.Store);
         var key = RecordKey.Create("entity/counter", "c");
         var cell = new RecordCell<EntityState>(key, store, EntityState.Type, TimeProvider.System, deactivate: _ => { });
         var turns = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;

@@ -262,7 +262,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
     {
         var store = host.Services.GetRequiredService<RecordStore>();
         var type = host.Services.GetRequiredService<IndexCatalog>().Find("show")!;
-        var writer = new EntryWriter(new StoreRecords(store, store), NullLogger.Instance);
+        var writer = new EntryWriter(new StoreRecords(store), NullLogger.Instance);
         return new IndexBuilder(database ?? store.Entries!.Databases[0], type, index ?? PriceIndex(host), writer, NullLogger.Instance);
     }
 
@@ -277,7 +277,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
             State = state,
             Status = EntityState.Present,
         };
-        Assert.Equal(WriteResult.Committed, await host.Services.GetRequiredService<IRecordStore>().CommitAsync(write));
+        Assert.Equal(WriteResult.Committed, await host.Services.GetRequiredService<RecordStore>().CommitAsync(write));
     }
 
     private static async Task<List<(string, long, DateTimeOffset)>> VersionsAsync(ActorsTestHost host)

@@ -49,7 +49,7 @@ public sealed class DefinitionDeletionTests(GuardedSagaNode node) : IClassFixtur
     {
         const string Delete = "DELETE saga-definitions/audited/versions/1";
         await node.OkAsync("PUT saga-definitions/audited/versions/1", Document("go"));
-        var store = node.Host.Services.GetRequiredService<IRecordStore>();
+        var store = node.Host.Services.GetRequiredService<RecordStore>();
         var before = await store.FeedEndAsync(Cancel);
 
         Assert.Equal(403, (await node.SendAsync(Delete, token: await node.TokenAsync("ops", "sagas:operate:*", "sagas:write:*"))).Status);

@@ -255,7 +255,7 @@ public sealed class LoopTests(LoopHost host) : IClassFixture<LoopHost>
     private async Task<string> RowAsync(SagaHandle handle)
     {
         var key = RecordKey.Create(SagaKeys.Kind(handle.Definition), handle.Id);
-        return (await host.Node.Services.GetRequiredService<IRecordStore>().ReadAsync(key, Cancel)).Record!.State;
+        return (await host.Node.Services.GetRequiredService<RecordStore>().ReadAsync(key, Cancel)).Record!.State;
     }
 
     /// <summary>The first call of "pin e" ends only when the test says so.</summary>

@@ -141,6 +141,6 @@ public sealed class RefusalTests(ServiceSagaHost host) : IClassFixture<ServiceSa
     private async Task<string> RowAsync(SagaHandle saga)
     {
         var key = RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id);
-        return (await host.Node.Services.GetRequiredService<IRecordStore>().ReadAsync(key, Cancel)).Record!.State;
+        return (await host.Node.Services.GetRequiredService<RecordStore>().ReadAsync(key, Cancel)).Record!.State;
     }
 }

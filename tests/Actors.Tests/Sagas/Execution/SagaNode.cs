@@ -23,7 +23,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
         _world = world;
         var type = world.Registry.RecordType with { ReservedBytes = world.ReservedBytes };
         _cell = new RecordCell<SagaState>(
-            SagaWorld.Key, new StoreRecords(new CrashingStore(this, world), world.Store), type, TimeProvider.System, _ => { });
+            SagaWorld.Key, new CrashingStore(this, world), type, TimeProvider.System, _ => { });
         var log = new SagaLog(SagaWorld.Key, NullLogger.Instance);
         _committer = new SagaCommitter(SagaWorld.Key, _cell, world.Registry, SagaWorld.Options, Process, log);
         var sender = new StepSender(this, _committer.Round, TimeProvider.System);
@@ -130,9 +130,9 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     private Task<T> Turn<T>(Func<Task<T>> work)
         => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _turns).Unwrap();
 
-    private sealed class CrashingStore(SagaNode node, SagaWorld world) : Restores.StoreWrapper(world.Store)
+    private sealed class CrashingStore(SagaNode node, SagaWorld world) : StoreRecords(world.Store)
     {
-        public override async Task<WriteResult> CommitAsync(RecordWrite write)
+        internal override async Task<WriteResult> CommitAsync(RecordWrite write)
         {
             await node._mayCommit;
             world.Pass(node);

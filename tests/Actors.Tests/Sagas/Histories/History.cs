@@ -37,7 +37,7 @@ internal sealed class History
     {
         _random = new Random(seed);
         _targets = new HistoryTargets(seed);
-        _store = new HistoryStore(host.UnusedStore, _loop, _transcript);
+        _store = new HistoryStore(_loop, _transcript);
         _network = new HistoryNetwork(seed, _loop, _transcript);
         _silo = new HistorySilo(host, _loop, _store, _network, _defects);
         _operator = new HistoryOperator(_silo, _store, _network, _targets, _transcript);

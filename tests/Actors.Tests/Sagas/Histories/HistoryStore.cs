@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using Actors.Sagas;
 using Actors.Storage;
-using Actors.Tests.Restores;
 
 namespace Actors.Tests.Sagas.Histories;
 
 /// <summary>The rows of a history. A commit stays in progress until the history ends it.</summary>
-internal sealed class HistoryStore(RecordStore unused, HistoryLoop loop, Transcript transcript) : StoreWrapper(unused)
+internal sealed class HistoryStore(HistoryLoop loop, Transcript transcript)
 {
     private readonly Queue<(RecordWrite Write, TaskCompletionSource<WriteResult> Result)> _commits = [];
     private readonly Dictionary<RecordKey, StoredRecord> _written = [];
@@ -19,17 +18,17 @@ internal sealed class HistoryStore(RecordStore unused, HistoryLoop loop, Transcr
 
     internal IEnumerable<StoredRecord> Rows => Now.Rows.Values.OrderBy(row => row.Key.Key, StringComparer.Ordinal);
 
-    public override Task<WriteResult> CommitAsync(RecordWrite write)
+    internal Task<WriteResult> CommitAsync(RecordWrite write)
     {
         var result = new TaskCompletionSource<WriteResult>();
         _commits.Enqueue((write, result));
         return result.Task;
     }
 
-    public override Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
+    internal Task<RecordSnapshot> ReadAsync(RecordKey key)
         => Task.FromResult(new RecordSnapshot(Now.Rows.GetValueOrDefault(key), Floor: 0, loop.GetUtcNow()));
 
-    public override Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+    internal Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId)
         => Task.FromResult(new ReceiptSnapshot(Now.Receipts.GetValueOrDefault((key, requestId)), VersionOf(key)));
 
     internal SagaState Read(RecordKey key) => SagaState.Type.Read(Now.Rows[key]);
@@ -92,9 +91,19 @@ internal sealed class HistoryStore(RecordStore unused, HistoryLoop loop, Transcr
     internal sealed record Content(
         ImmutableDictionary<RecordKey, StoredRecord> Rows, ImmutableDictionary<(RecordKey, string), StoredReceipt> Receipts);
 
-    /// <summary>Gives the records the history's epoch.</summary>
-    internal sealed class Records(HistoryStore store, RecordStore unused) : StoreRecords(store, unused)
+    /// <summary>Gives the records the history's rows and epoch.</summary>
+    internal sealed class Records(HistoryStore store, RecordStore unused) : StoreRecords(unused)
     {
         internal override long EpochOf(RecordKey key) => store.Epoch;
+
+        internal override Task<WriteResult> CommitAsync(RecordWrite write) => store.CommitAsync(write);
+
+        internal override Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken) => store.ReadAsync(key);
+
+        internal override async Task<VersionSnapshot> ReadVersionAsync(RecordKey key, CancellationToken cancellationToken)
+            => VersionSnapshot.Of(await store.ReadAsync(key));
+
+        internal override Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+            => store.ReadReceiptAsync(key, requestId);
     }
 }

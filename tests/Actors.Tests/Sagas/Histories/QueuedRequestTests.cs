@@ -109,7 +109,7 @@ public sealed class QueuedRequestTests(SharedHistoryHost shared) : IClassFixture
         {
             var (loop, transcript) = (new HistoryLoop(), new Transcript());
             Key = RecordKey.Create(SagaKeys.Kind(definition), "one");
-            Store = new HistoryStore(host.UnusedStore, loop, transcript);
+            Store = new HistoryStore(loop, transcript);
             Network = new HistoryNetwork(seed: 0, loop, transcript) { QueuedShare = 100 };
             Silo = new HistorySilo(host, loop, Store, Network, new DefectLog());
             _operator = new HistoryOperator(Silo, Store, Network, new HistoryTargets(seed: 0), transcript);

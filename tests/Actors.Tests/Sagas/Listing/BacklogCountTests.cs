@@ -130,7 +130,7 @@ public sealed class BacklogCountTests : IAsyncLifetime
             Start = saga.StartedAt.UtcTicks,
         });
         _stored += count;
-        var store = _host.Services.GetRequiredService<IRecordStore>();
+        var store = _host.Services.GetRequiredService<RecordStore>();
         Assert.All(await Task.WhenAll(writes.Select(store.CommitAsync)), result => Assert.Equal(WriteResult.Committed, result));
     }
 }

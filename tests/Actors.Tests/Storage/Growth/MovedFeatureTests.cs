@@ -21,8 +21,8 @@ public sealed class MovedFeatureTests(SharedPostgres postgres)
     {
         await using var store = await GrowingStore.CreateAsync(postgres);
         await using var host = await ActorsTestHost.StartAsync(actors => UseAll(actors, store).AddEntity<Bell>());
-        var records = new GrainRecords(new(store.Silo.Store, store.Silo.Store), TimeProvider.System);
-        var reminders = new ActorsReminderTable(new(store.Silo.Store, store.Silo.Store), records);
+        var records = new GrainRecords(new(store.Silo.Store), TimeProvider.System);
+        var reminders = new ActorsReminderTable(new(store.Silo.Store), records);
         string[] ids = [.. Enumerable.Range(10, 20).Select(n => $"b{n}")];
         var versions = new Dictionary<string, long>();
         foreach (var id in ids)

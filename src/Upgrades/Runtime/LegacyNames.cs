@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Actors.Compatibility;
+namespace Actors.Upgrades;
 
 /// <summary>The kebab case of 0.1.0, in which every capital begins a word: <c>SendSMS</c> is <c>send-s-m-s</c>.</summary>
 internal static class LegacyNames

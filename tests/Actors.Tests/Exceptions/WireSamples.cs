@@ -6,11 +6,14 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Actors.Tests.Compatibility;
+namespace Actors.Tests.Exceptions;
 
 /// <summary>Creates messages whose members all have a value other than their default, so that a member that is lost shows.</summary>
 internal sealed class WireSamples
 {
+    internal const BindingFlags OwnMembers
+        = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
     private int _count;
     private bool _isInArray;
 
@@ -28,7 +31,7 @@ internal sealed class WireSamples
         if (value is Exception exception) return exception.Message;
         if (value is string || value is not IEnumerable items) return JsonSerializer.SerializeToNode(value);
 
-        // An ImmutableArray that an earlier release did not send cannot be enumerated.
+        // An ImmutableArray that was never set cannot be enumerated.
         if (type.IsValueType && value.Equals(Activator.CreateInstance(type))) return null;
         if (value is not IDictionary entries) return new JsonArray([.. items.Cast<object?>().Select(Show)]);
         return new JsonObject(entries.Keys.Cast<object>().Select(key => KeyValuePair.Create($"{key}", Show(entries[key]))));
@@ -37,12 +40,20 @@ internal sealed class WireSamples
     private static JsonObject ShowMessage(object message)
     {
         var shown = new JsonObject();
-        foreach (var member in WireContract.MembersOf(message.GetType()))
+        foreach (var member in MembersOf(message.GetType()))
         {
             shown[member.Name] = Show(member is PropertyInfo property ? property.GetValue(message) : ((FieldInfo)member).GetValue(message));
         }
 
         return shown;
+    }
+
+    /// <summary>Returns the members that are sent, including those of base types.</summary>
+    private static IEnumerable<MemberInfo> MembersOf(Type? type)
+    {
+        if (type is null) return [];
+        var own = type.GetMembers(OwnMembers).Where(member => member.IsDefined(typeof(IdAttribute), inherit: false));
+        return MembersOf(type.BaseType).Concat(own);
     }
 
     private static bool IsMessage(Type type) => type.IsDefined(typeof(GenerateSerializerAttribute), inherit: false);
@@ -64,13 +75,13 @@ internal sealed class WireSamples
 
     private object CreateMessage(Type type)
     {
-        if (type.IsAbstract) return CreateMessage(WireContract.Messages.First(message => message.IsSubclassOf(type)));
+        if (type.IsAbstract) return CreateMessage(type.Assembly.GetTypes().First(message => message.IsSubclassOf(type)));
 
         var message = RuntimeHelpers.GetUninitializedObject(type);
-        foreach (var member in WireContract.MembersOf(type))
+        foreach (var member in MembersOf(type))
         {
-            var value = CreateValue(WireContract.TypeOf(member));
-            var field = member as FieldInfo ?? member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", WireContract.OwnMembers);
+            var value = CreateValue((member as PropertyInfo)?.PropertyType ?? ((FieldInfo)member).FieldType);
+            var field = member as FieldInfo ?? member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", OwnMembers);
             if (field is null) ((PropertyInfo)member).SetValue(message, value);
             else field.SetValue(message, value);
         }

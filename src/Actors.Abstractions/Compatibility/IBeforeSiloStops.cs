@@ -1,9 +1,0 @@
-using System.ComponentModel;
-
-namespace Actors.Hosting;
-
-[Obsolete("Use ISiloStoppingHandler."), EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBeforeSiloStops
-{
-    Task StopAsync(CancellationToken cancellationToken);
-}
