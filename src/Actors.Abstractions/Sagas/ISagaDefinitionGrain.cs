@@ -40,12 +40,7 @@ public abstract record SagaDefinitionReply
     {
         /// <summary>What is risky about a version that was added or repeated, and what to do.</summary>
         [Id(3)]
-        public ImmutableArray<string> Warnings
-        {
-            // A silo of an earlier release sends none.
-            get => field.IsDefault ? [] : field;
-            init;
-        }
+        public ImmutableArray<string> Warnings { get; init; } = [];
     }
 
     /// <summary>The request was refused. Nothing was changed.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -41,7 +40,7 @@ public interface ISagaGrain : IRecordGrain
     Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>A saga that can be observed. Silos of release 0.4.0 do not have this interface.</summary>
+/// <summary>A saga that can be observed.</summary>
 [Alias("Actors.Sagas.IObservedSagaGrain")]
 internal interface IObservedSagaGrain : IGrainWithStringKey
 {
@@ -90,12 +89,6 @@ public sealed record StartSaga
     /// <summary>The name of that type, with its assembly; null if it is not known.</summary>
     [Id(7)]
     internal string? InputType { get; init; }
-
-    [Obsolete("Use SagaRules.TagsMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const int TagsMax = SagaRules.TagsMax;
-
-    [Obsolete("Use SagaRules.TagLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const int TagLengthMax = SagaRules.TagLengthMax;
 }
 
 /// <summary>A signal for the step of a saga that waits for it, or will.</summary>
@@ -169,9 +162,6 @@ public sealed record ActOnSaga
     /// </summary>
     [Id(9)]
     public bool NewKey { get; init; }
-
-    [Obsolete("Use SagaRules.ReasonLengthMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const int ReasonLengthMax = SagaRules.ReasonLengthMax;
 }
 
 /// <summary>The actions that an operator can take.</summary>

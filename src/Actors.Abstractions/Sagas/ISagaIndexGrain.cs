@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Runtime.Serialization;
-using System.Text.Json.Serialization;
 using Actors.Jobs;
 
 namespace Actors.Sagas;
@@ -101,19 +98,6 @@ public sealed record ListSagas
     /// <summary>The status that the jobs must have besides <see cref="Statuses"/>; null for no condition.</summary>
     [Id(71)]
     internal JobStatus? JobStatus { get; init; }
-
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("Use Statuses."), EditorBrowsable(EditorBrowsableState.Never)]
-    public SagaStatus? Status
-    {
-        get => Statuses is { IsDefault: false } and [var only] ? only : null;
-        init
-        {
-            // A mapper that copies every property must not erase several statuses.
-            if (value == Status) return;
-            Statuses = value is { } status ? [status] : [];
-        }
-    }
 
     /// <summary>For changes of many sagas. A prefix that was set to nothing is probably an unset variable, and would match all.</summary>
     internal Refusal? RefuseEmptyPrefix()

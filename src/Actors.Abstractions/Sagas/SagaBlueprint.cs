@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Text.Json;
 using Actors.Contracts;
 using Actors.Jobs;
@@ -44,25 +43,6 @@ public abstract class SagaBlueprint
 
     /// <summary>Creates the command of a step or of its undo. Throws what the definition's code throws.</summary>
     public abstract SagaCommand Command(int step, bool undo, SagaContext context);
-
-    [Obsolete("Use ReadInput."), EditorBrowsable(EditorBrowsableState.Never)]
-    public string NormalizeInput(string json) => Normalize("", json);
-
-    [Obsolete("Use ReadInput, which validates the keys, or Command."), EditorBrowsable(EditorBrowsableState.Never)]
-    public bool TryKey(int step, bool undo, SagaFrame frame, out string? key)
-    {
-        try
-        {
-            key = Key(step, undo, frame);
-            return true;
-        }
-        catch (InvalidOperationException)
-        {
-            // The key depends on a result that the frame does not have.
-            key = null;
-            return false;
-        }
-    }
 
     /// <summary>
     /// Reads a saga's input, and returns it in the form in which it is stored. Refuses an input that does not match its type or makes an
@@ -308,7 +288,7 @@ internal sealed class SagaBlueprint<TInput>(
         var payload = NormalizePayload(type, json);
         DateOffsets.Require(Plan, json, type);
 
-        // A client of an earlier release sends no fields. A refusal lets it send again, but only a reader needs the values.
+        // A client can leave out the fields. A refusal lets it send again, but only a reader needs the values.
         var isRead = Results.Find(signal) is { IsRead: true };
         if (!isRead || SagaJson.Of(type).FindMissingFields(json) is not { } missing) return payload;
         throw new JsonException(

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace Actors.Sagas;
@@ -26,14 +25,6 @@ public sealed class SagaBuilder<TInput>
     /// the reverse order.
     /// </summary>
     public SagaBuilder<TInput> Compensation(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Compensation, step);
-
-    [OverloadResolutionPriority(-1)]
-    [Obsolete("Use Undo instead of Call, and RetryUndo instead of Retry."), EditorBrowsable(EditorBrowsableState.Never)]
-    public SagaBuilder<TInput> Compensation(string name, Action<SagaUndoBuilder<TInput>> undo)
-    {
-        ArgumentNullException.ThrowIfNull(undo);
-        return Add(name, SagaStepClass.Compensation, step => undo(new SagaUndoBuilder<TInput>(step)));
-    }
 
     /// <summary>Adds a step that can be undone. It needs a command, and an undo or <c>WithoutUndo</c>.</summary>
     public SagaBuilder<TInput> Compensatable(string name, Action<SagaStepBuilder<TInput>> step) => Add(name, SagaStepClass.Compensatable, step);

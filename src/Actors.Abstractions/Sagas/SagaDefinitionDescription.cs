@@ -8,16 +8,9 @@ namespace Actors.Sagas;
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDefinitionDescription")]
 public sealed record SagaDefinitionDescription([property: Id(0)] SagaPlan Plan, [property: Id(1)] string InputSchema)
 {
-    /// <summary>The signals that its sagas take. A silo of 0.3.0 describes no payloads, so their schemas allow any value.</summary>
+    /// <summary>The signals that its sagas take.</summary>
     [Id(2)]
-    public ImmutableArray<SagaSignalDescription> Signals
-    {
-        get => field.IsDefault ? SignalsOf(Plan) : field;
-        init;
-    }
-
-    private static ImmutableArray<SagaSignalDescription> SignalsOf(SagaPlan plan)
-        => [.. plan.Signals.Select(name => new SagaSignalDescription(name, "{}"))];
+    public ImmutableArray<SagaSignalDescription> Signals { get; init; } = [];
 }
 
 /// <summary>A signal of a saga definition.</summary>

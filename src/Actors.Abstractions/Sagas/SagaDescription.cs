@@ -8,13 +8,6 @@ namespace Actors.Sagas;
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaDescription")]
 public sealed record SagaDescription
 {
-    // A silo of an earlier release does not send it.
-    [Id(33)]
-    private readonly ImmutableArray<SagaCall> _calls = [];
-
-    [Id(52)]
-    private readonly ImmutableArray<SagaLock> _locks = [];
-
     /// <summary>The definition's name.</summary>
     [Id(0)]
     public required string Definition { get; init; }
@@ -181,20 +174,14 @@ public sealed record SagaDescription
     internal KeyDescription? JobKey { get; init; }
 
     /// <summary>The locks that the saga holds or waits for.</summary>
-    public ImmutableArray<SagaLock> Locks
-    {
-        get => _locks.IsDefault ? [] : _locks;
-        init => _locks = value;
-    }
+    [Id(52)]
+    public ImmutableArray<SagaLock> Locks { get; init; } = [];
 
     /// <summary>
     /// The calls that have no result yet. Only <c>DescribeAsync</c> returns them, and only if this build has the saga's definition.
     /// </summary>
-    public ImmutableArray<SagaCall> Calls
-    {
-        get => _calls.IsDefault ? [] : _calls;
-        init => _calls = value;
-    }
+    [Id(33)]
+    public ImmutableArray<SagaCall> Calls { get; init; } = [];
 
     /// <summary>Whether the saga has ended. It then never changes again.</summary>
     public bool IsFinal => Status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Actors.Sagas;
 
 /// <summary>The codes of <see cref="SagaError"/> that do not come from a step's target.</summary>
@@ -112,12 +110,6 @@ public static class SagaErrorCodes
 
     /// <summary>Only in the history: the semaphore that the saga got has another size than the step declares.</summary>
     public const string PermitsDiffer = "permits-differ";
-
-    [Obsolete("Use DefinitionFailed."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const string HandlerFailed = DefinitionFailed;
-
-    [Obsolete("Use DefinitionMissing."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const string HandlerMissing = DefinitionMissing;
 
     /// <summary>The code with which the target of an undo says that it cannot know whether the step was executed.</summary>
     internal const string NoReceipt = "no-receipt";

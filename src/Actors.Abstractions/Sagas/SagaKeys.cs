@@ -1,7 +1,5 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
-using Actors.Records;
 
 namespace Actors.Sagas;
 
@@ -10,9 +8,6 @@ public static class SagaKeys
 {
     /// <summary>The prefix of the kinds of all sagas.</summary>
     public const string KindPrefix = "saga/";
-
-    [Obsolete("Use GrainTypes.SagaIndex."), EditorBrowsable(EditorBrowsableState.Never)]
-    public const string IndexKind = GrainTypes.SagaIndex;
 
     // A request id has at most 512 characters. A longer saga id would leave no room for the names around it, so it is hashed.
     private const int IdInRequestMax = 250;
@@ -29,13 +24,8 @@ public static class SagaKeys
     /// <summary>The request id of a step's undo, the same on every attempt.</summary>
     public static string Undo(string definition, string id, long start, string step) => $"{Do(definition, id, start, step)}/undo";
 
-    [Obsolete("Only sagas that 0.1.0 started have this id. Pass the saga's start."), EditorBrowsable(EditorBrowsableState.Never)]
-    public static string Do(string definition, string id, string step) => $"{Prefix(definition, id)}/{step}";
-
-    [Obsolete("Only sagas that 0.1.0 started have this id. Pass the saga's start."), EditorBrowsable(EditorBrowsableState.Never)]
-    public static string Undo(string definition, string id, string step) => $"{Do(definition, id, step)}/undo";
-
-    private static string Prefix(string definition, string id)
+    /// <summary>What the request ids of all steps of a saga begin with.</summary>
+    internal static string Prefix(string definition, string id)
     {
         ArgumentNullException.ThrowIfNull(id);
         return id.Length <= IdInRequestMax

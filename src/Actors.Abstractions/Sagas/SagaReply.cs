@@ -14,9 +14,7 @@ public abstract record SagaReply
     [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaReply.Done")]
     public sealed record Done([property: Id(0)] SagaDescription Saga, [property: Id(1)] bool Created = false) : SagaReply
     {
-        /// <summary>
-        /// Whether a start has found a saga whose context is not the caller's. Null for other requests, and from a silo of 0.6.0.
-        /// </summary>
+        /// <summary>Whether a start has found a saga whose context is not the caller's. Null for other requests.</summary>
         [Id(2)]
         internal bool? HasOtherContext { get; init; }
 

@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Runtime.Serialization;
-using System.Text.Json.Serialization;
 
 namespace Actors.Sagas;
 
@@ -71,22 +68,6 @@ public sealed record SagaRetry
 
     /// <summary>Whether refusals are retried after delays that are too long for a doubt: services forget idempotency keys.</summary>
     internal bool SpansDays => DelayMax > SagaRules.DurationMax && !RetriedCodes.IsDefaultOrEmpty;
-
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("Use Delay."), EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan First { get => Delay; init => Delay = value; }
-
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("Use DelayFactor."), EditorBrowsable(EditorBrowsableState.Never)]
-    public double Factor { get => DelayFactor; init => DelayFactor = value; }
-
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("Use DelayMax."), EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan Max { get => DelayMax; init => DelayMax = value; }
-
-    [JsonIgnore, IgnoreDataMember]
-    [Obsolete("Use RetriedCodes."), EditorBrowsable(EditorBrowsableState.Never)]
-    public ImmutableArray<string> Codes { get => RetriedCodes; init => RetriedCodes = value; }
 
     /// <inheritdoc/>
     public bool Equals(SagaRetry? other) => other is not null && Values().Equals(other.Values());

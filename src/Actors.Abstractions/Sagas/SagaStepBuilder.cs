@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Runtime.CompilerServices;
 using Actors.Commands;
 
 namespace Actors.Sagas;
@@ -332,22 +330,6 @@ public sealed class SagaStepBuilder<TInput>
     {
         ArgumentNullException.ThrowIfNull(retry);
         return With(_plan with { UndoRetry = retry });
-    }
-
-    [OverloadResolutionPriority(-1)]
-    [Obsolete("The command does not implement ICommand<TTarget, TReply> for this target."), EditorBrowsable(EditorBrowsableState.Never)]
-    public SagaStepBuilder<TInput> Do<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
-    {
-        _do = StepCommand<TInput>.Of<TTarget>(key, command);
-        return this;
-    }
-
-    [OverloadResolutionPriority(-1)]
-    [Obsolete("The command does not implement ICommand<TTarget, TReply> for this target."), EditorBrowsable(EditorBrowsableState.Never)]
-    public SagaStepBuilder<TInput> Undo<TTarget>(Func<SagaContext<TInput>, string> key, Func<SagaContext<TInput>, object> command)
-    {
-        _undo = StepCommand<TInput>.Of<TTarget>(key, command);
-        return this;
     }
 
     internal SagaPlanStep ToPlan() => _plan with { Do = _do?.Target, Undo = _undo?.Target };

@@ -34,7 +34,7 @@ internal static class SagaSkips
     };
 
     /// <summary>
-    /// Scripts and <c>actors saga retry-all</c> retry each saga of a list in its listed version, and the command of 0.4.0 skips none. So a
+    /// Scripts and <c>actors saga retry-all</c> retry each saga of a list in its listed version, and a script may skip none. So a
     /// retry with a version must say in its body that it means to decide.
     /// </summary>
     /// <exception cref="RefusedException">It does not.</exception>

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Actors.Sagas;
 
-/// <summary><c>Prefer: wait=N</c> of a saga's start. Release 0.3.0 ignored the header there, so no value of it is refused.</summary>
+/// <summary><c>Prefer: wait=N</c> of a saga's start. No value of it is refused.</summary>
 internal sealed record StartWait(TimeSpan Time) : IRequestParameter<StartWait>
 {
     /// <summary>For the read that follows the wait.</summary>

@@ -19,9 +19,8 @@ internal static partial class LegacyStepIds
     internal static string? Of(SagaState saga, string id, string step, bool undo)
     {
         if (saga.Start != NoStart) return null;
-#pragma warning disable CS0618 // These overloads exist for such sagas.
-        return undo ? SagaKeys.Undo(saga.Definition, id, step) : SagaKeys.Do(saga.Definition, id, step);
-#pragma warning restore CS0618
+        var request = $"{SagaKeys.Prefix(saga.Definition, id)}/{step}";
+        return undo ? $"{request}/undo" : request;
     }
 
     internal static bool IsLegacy(CommandCall call) => call is { IgnoresBody: true, RequestId: { } id } && EitherForm().IsMatch(id);

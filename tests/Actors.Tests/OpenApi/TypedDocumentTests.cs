@@ -166,18 +166,6 @@ public sealed partial class TypedDocumentTests(DescribedNode node) : IClassFixtu
         AssertGeneral(await node.ReadAsync(), "could not be read from a silo");
     }
 
-    [Fact]
-    public async Task The_signals_of_a_silo_that_does_not_describe_them_take_any_payload()
-    {
-        node.OnList = async call =>
-        {
-            await call.Invoke();
-            var page = (Page<SagaDefinitionDescription>)call.Result!;
-            call.Result = page with { Items = [.. page.Items.Select(one => new SagaDefinitionDescription(one.Plan, one.InputSchema))] };
-        };
-        Assert.True(Takes(await node.ReadAsync(), "deliver/{id}/signals/approval", """{"payload":{"any":1}}"""));
-    }
-
     private static bool Takes(JsonNode document, string path, string json)
         => DescribedNode.Fits(document, document["paths"]![$"/v1/sagas/{path}"]!.AsObject().Single().Value!["requestBody"], json);
 

@@ -69,7 +69,7 @@ internal sealed class SagaDefinitionGrain(
 
     private static SagaDefinitionReply.Refused Refuse(ActorsErrorCode code, string detail) => new(new Refusal(code, detail));
 
-    /// <summary>A repeat is announced too: its first reply may have been lost, or have come from an earlier release.</summary>
+    /// <summary>A repeat is announced too, because its first reply may have been lost.</summary>
     private SagaDefinitionReply.Done Announce(SagaDefinitionReply.Done reply, JsonBlueprint blueprint)
         => catalog.Announce(blueprint) is { IsEmpty: false } warnings ? reply with { Warnings = warnings } : reply;
 

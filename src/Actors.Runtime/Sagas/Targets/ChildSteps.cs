@@ -48,13 +48,6 @@ internal sealed class ChildSteps : StepTarget
 
     internal override CallOutcome OutcomeOf(CommandReply reply, StepCall call)
     {
-        // A silo of 0.5.0 does not tell an input that it cannot read from one that is wrong, so a later build must decide.
-        var isClass = call.Blueprint is not JsonBlueprint;
-        if (isClass && reply is CommandReply.Refused { Refusal: { Code: ActorsErrorCode.InvalidRequest, Reason: null } invalid })
-        {
-            return StepFailures.NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, invalid.Detail);
-        }
-
         if (reply is not CommandReply.Refused { Refusal: { Code: ActorsErrorCode.OutcomeUnknown, Reason: { } code } open })
         {
             return base.OutcomeOf(reply, call);

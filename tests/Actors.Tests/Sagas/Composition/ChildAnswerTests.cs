@@ -70,16 +70,6 @@ public sealed class ChildAnswerTests
     public void A_child_that_only_queries_is_still_undone()
         => Assert.False(IsUnchanged(Child, SagaRows.Plan.With(SagaRows.Hold, step => step with { Class = SagaStepClass.Query })));
 
-    [Fact]
-    public void A_class_leaves_an_input_that_the_previous_release_has_refused_to_a_later_build()
-    {
-        var blueprint = new FamilyHost.Party().ToBlueprint().WithDefaultRetries();
-        var call = new StepCall("1", blueprint, SagaRows.Calling(0), Attempt: default, Now: default);
-        var reply = new CommandReply.Refused(new Refusal(ActorsErrorCode.InvalidRequest, "The member 'note' is unknown."));
-
-        Assert.Equal(FailureKind.NeedsBuild, Assert.IsType<CallOutcome.Failed>(ChildSteps.Instance.OutcomeOf(reply, call)).Kind);
-    }
-
     private static bool IsUnchanged(SagaState child, SagaPlan? plan)
         => Assert.IsType<CommandReply.Done>(ChildAnswers.Of("1", child, plan, new ChildRequest(Parent, Stop: null))).Unchanged;
 
