@@ -12,10 +12,13 @@ internal static class PortProbe
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Has its own thread: on an overloaded thread pool, a timeout could win against an accepted connection.</summary>
-    internal static Task<bool> IsOpenAsync(IPEndPoint endpoint)
-        => Task.Factory.StartNew(() => IsOpen(endpoint), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    internal static Task<bool> IsOpenAsync(IPEndPoint endpoint, TimeSpan? closeTimeout = null) => Task.Factory.StartNew(
+        () => IsOpen(endpoint, closeTimeout ?? CloseTimeout),
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default);
 
-    private static bool IsOpen(IPEndPoint endpoint)
+    private static bool IsOpen(IPEndPoint endpoint, TimeSpan closeTimeout)
     {
         using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
         try
@@ -30,7 +33,7 @@ internal static class PortProbe
         if (!socket.Poll(ConnectTimeout, SelectMode.SelectWrite)) return false;
         if (socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is not 0) return false;
 
-        var isClosed = socket.Poll(CloseTimeout, SelectMode.SelectRead) && socket.Available == 0;
+        var isClosed = socket.Poll(closeTimeout, SelectMode.SelectRead) && socket.Available == 0;
         return !isClosed;
     }
 }

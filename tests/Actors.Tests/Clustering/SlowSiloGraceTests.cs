@@ -72,12 +72,15 @@ public sealed class SlowSiloGraceTests : ILocalSiloDetails, IDisposable
     }
 
     [Fact]
-    public Task A_proxy_without_a_process_behind_it_does_not_count_as_one() => Eventually.HoldsAsync(async () =>
+    public async Task A_proxy_without_a_process_behind_it_does_not_count_as_one()
     {
-        var isOpen = PortProbe.IsOpenAsync(_endpoint);
-        (await _suspect.AcceptSocketAsync(TestContext.Current.CancellationToken)).Dispose();
-        return !await isOpen;
-    });
+        var isOpen = PortProbe.IsOpenAsync(_endpoint, closeTimeout: Eventually.DefaultTimeout);
+
+        using var accepted = await _suspect.AcceptSocketAsync(Cancel).AsTask().WaitAsync(Eventually.DefaultTimeout, Cancel);
+        accepted.Close();
+
+        Assert.False(await isOpen);
+    }
 
     private Task<bool> VoteAsync(int afterSeconds = 0, bool beats = false)
     {

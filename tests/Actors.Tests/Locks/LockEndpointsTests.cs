@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Actors.Locks;
+using Actors.Records;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Locks;
@@ -119,9 +121,8 @@ public sealed class LockEndpointsTests(LockNode node)
         await WaitersAsync(name, 0);
     }
 
-    /// <summary>The news of a disconnect takes a moment to reach the lock, so a busy machine gets several tries.</summary>
     [Fact]
-    public Task A_waiter_with_a_key_that_has_disconnected_is_not_granted_the_lock() => Eventually.HoldsAsync(async () =>
+    public async Task A_waiter_with_a_key_that_has_disconnected_is_not_granted_the_lock()
     {
         var name = LockNode.Name();
         var holder = await node.AcquireAsync(name, "holder");
@@ -130,11 +131,14 @@ public sealed class LockEndpointsTests(LockNode node)
         var waiting = node.SendAsync(HttpMethod.Post, $"/v1/locks/{name}/leases", new { owner = "waiter" }, gone.Token, key);
         await WaitersAsync(name, 1);
         await gone.CancelAsync();
-        await Record.ExceptionAsync(() => waiting);
-        await Task.Delay(100, Cancel);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+        var grain = node.Host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, name);
+        await Eventually.HoldsAsync(async () => (await grain.TraceAsync(Cancel)).Waiters.IsEmpty, "the lock has closed the poll");
+
         await node.SendAsync(HttpMethod.Delete, $"/v1/locks/{name}/leases/{holder["leaseId"]}", null, Cancel);
-        return (await node.SendAsync(HttpMethod.Get, $"/v1/locks/{name}", null, Cancel)).Body!["holders"]!.AsArray().Count == 0;
-    });
+
+        Assert.Empty((await node.SendAsync(HttpMethod.Get, $"/v1/locks/{name}", null, Cancel)).Body!["holders"]!.AsArray());
+    }
 
     /// <summary>A load balancer that gave up on a front end may have sent the request to another one, and the caller may use the lock.</summary>
     [Fact]
