@@ -1,5 +1,6 @@
 using Actors.Entities;
 using Actors.Sagas;
+using Actors.Sagas.Targets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -19,13 +20,16 @@ internal readonly record struct LegacyStepReceipts(TimeSpan SurelyKept)
         return new LegacyStepReceipts(shortest - TimeSpan.FromMinutes(10));
     }
 
-    /// <summary>Whether only the receipt of a step tells if it changed something.</summary>
-    internal bool DecidesUndo(SagaState saga, SagaPlanStep step, DateTimeOffset now)
+    /// <summary>Whether an undo must name the receipt of its step, because only that tells if the step changed something.</summary>
+    internal bool DecidesUndo(StepCall call, SagaCommand command)
     {
-        if (saga.Start > 0 || MayHaveExpired(saga, now)) return false;
+        var saga = call.State;
+        if (!call.Attempt.Undo) return false;
+        if (saga.Start > 0 || MayHaveExpired(saga, call.Now)) return false;
 
         // What an operator has done by hand has no receipt either.
-        return !saga.History.Any(entry => entry.Op == "mark-done" && entry.Step == step.Name);
+        var isMarkedDone = saga.History.Any(entry => entry.Op == "mark-done" && entry.Step == call.Step.Name);
+        return !isMarkedDone && EntitySteps.SharesTarget(call, command);
     }
 
     /// <summary>Whether the attempt depends on a receipt that may be gone.</summary>

@@ -10,9 +10,8 @@ internal static class StoredStarts
     // Their rows are locked together, and writers wait for them.
     private const int RowsPerWrite = 250;
 
-    internal static long Of(DateTimeOffset time) => Math.Max(time.UtcTicks, StartQuery.Unknown + 1);
-
-    internal static StoredRecord WithStart(StoredRecord saga) => saga with { Start = Of(SagaState.Type.Read(saga).StartedAt) };
+    internal static StoredRecord WithStart(StoredRecord saga)
+        => saga with { Start = SagaFacets.SortKeyOf(SagaState.Type.Read(saga).StartedAt) };
 
     /// <summary>Indexes the sagas of some kinds that have no start yet.</summary>
     /// <returns>

@@ -4,7 +4,6 @@ using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
-using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Sagas;
@@ -174,7 +173,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     private static bool IsByStart(ListSagas request) => request.Order is SagaOrder.StartedFirst or SagaOrder.StartedLast;
 
     private static RecordPosition PositionOf(SagaDescription saga)
-        => new(StoredStarts.Of(saga.StartedAt), RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id));
+        => new(SagaFacets.SortKeyOf(saga.StartedAt), RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id));
 
     private SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request, HashSet<SagaVersion> unread)
     {

@@ -19,7 +19,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     internal static readonly ImmutableArray<SagaStatus> Unfinished = [.. Moving, SagaStatus.Waiting, SagaStatus.Stuck, SagaStatus.Paused];
     internal static readonly RecordQuery Everything = new() { Kind = SagaKeys.KindPrefix, KindIsPrefix = true };
 
-    // A list indexes the sagas that silos of an earlier build have just started, and leaves a larger number to SagaCensusGrain.
+    // A list indexes the sagas that were stored without a start, and leaves a larger number to StartBackfill.
     private const int CatchUpReadsMax = 20;
 
     private IReadOnlyList<StoredRecord>? _unindexed;
@@ -174,7 +174,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
 
     private StartQuery StartQuery(RecordQuery records, RecordOrder order) => new(records, NamesOf(Statuses.IsEmpty ? All : Statuses), order)
     {
-        First = StoredStarts.Of(request.StartedFrom ?? DateTimeOffset.MinValue),
+        First = SagaFacets.SortKeyOf(request.StartedFrom ?? DateTimeOffset.MinValue),
         Last = (request.StartedBefore ?? DateTimeOffset.MaxValue).UtcTicks - 1,
     };
 }

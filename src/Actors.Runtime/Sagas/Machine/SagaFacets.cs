@@ -1,5 +1,6 @@
 using Actors.Jobs;
 using Actors.Records;
+using Actors.Storage;
 
 namespace Actors.Sagas;
 
@@ -16,6 +17,9 @@ internal static class SagaFacets
         if (saga is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
         return new Facets(WireNames.Of(saga.Status), [.. tags, .. JobStates.TagsOf(saga)]);
     }
+
+    /// <summary>A saga's start as the index has it.</summary>
+    public static long SortKeyOf(DateTimeOffset startedAt) => Math.Max(startedAt.UtcTicks, StartQuery.Unknown + 1);
 
     /// <summary>The tag of sagas that are stuck at a step. A running saga has none, so that its writes need no index write.</summary>
     public static string TagOfStep(string step) => $"step:{step}";

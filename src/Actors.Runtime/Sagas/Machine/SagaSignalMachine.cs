@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Sagas;
 
@@ -20,8 +21,9 @@ internal static class SagaSignalMachine
 
         if (SagaSignals.Find(saga, request.Name) is { } earlier)
         {
-            if (WhyNoRepeat(earlier, request, eventHash) is not { } difference) return Repeat(context, request);
-            return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, difference));
+            var difference = WhyNoRepeat(earlier, request, eventHash);
+            if (difference is not null) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, difference));
+            return LegacySignals.IsLeftStuck(saga, plan, request.Name) ? Wake(context, saga) : SagaDecisions.Keep(image);
         }
 
         if (WhyUnwanted(saga, plan, request.Name) is { } why) return SagaDecisions.Refuse(image, SagaDecisions.Conflict(saga, why));
@@ -46,23 +48,10 @@ internal static class SagaSignalMachine
             return first == second ? null : $"It has already received the signal '{request.Name}' from another event.";
         }
 
-        // Earlier releases neither send nor store the id. Two events can differ only in members that the signal does not declare.
+        // Without both ids, the hashes decide. Two events can differ only in members that the signal does not declare.
         if (earlier.EventHash is null || eventHash is null || earlier.EventHash == eventHash) return null;
         var source = request.Send is null ? "an event with other data" : "another send or event";
         return $"It has already received the signal '{request.Name}' from {source}.";
-    }
-
-    private static SagaDecision Repeat(DecisionContext context, SignalSaga request)
-    {
-        var saga = context.Saga!;
-
-        // Earlier releases stored a late signal and left the saga stuck. A repeat of the signal continues such a saga.
-        var isStuckAtStep = saga.Phase() == SagaPhase.Stuck && saga.Direction == SagaDirection.Forward;
-        if (!isStuckAtStep || !Wakes(saga, context.Plan, request.Name)) return SagaDecisions.Keep(context.Image);
-
-        var step = context.Plan.Steps[saga.Cursor];
-        var hasPassedEarlierWait = step.AnyOf is not null && SagaSignals.WinnerOf(saga, step) is null;
-        return hasPassedEarlierWait ? SagaDecisions.Keep(context.Image) : Wake(context, saga);
     }
 
     /// <summary>Returns why no step can use the signal any more, or null. Such a signal is refused, so that its sender knows.</summary>
@@ -97,7 +86,7 @@ internal static class SagaSignalMachine
     }
 
     /// <summary>Whether the signal moves the saga now. If not, it is kept, and whatever moves the saga next finds it.</summary>
-    private static bool Wakes(SagaState saga, SagaPlan plan, string name)
+    internal static bool Wakes(SagaState saga, SagaPlan plan, string name)
     {
         var step = plan.Steps[saga.Cursor];
         if (!step.Signals.Contains(name)) return false;

@@ -22,7 +22,7 @@ internal sealed record SagaState
     {
         Facets = SagaFacets.Of,
         FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
-        SortKey = saga => StoredStarts.Of(saga.StartedAt),
+        SortKey = saga => SagaFacets.SortKeyOf(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
         LatestFormat = 6,
 

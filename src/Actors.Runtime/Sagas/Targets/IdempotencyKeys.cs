@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Actors.Sagas.Definitions;
+using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
 
@@ -12,10 +13,8 @@ internal static class IdempotencyKeys
 
     internal static string Of(StepCall call, SagaCommand command)
     {
-        if (OwnKeyOf(call, command) is { } own) return own;
-
-        // Earlier releases sent both, and the key of a running saga must not change.
-        return string.Join(", ", [.. OwnKeys(command), Generate(call)]);
+        if (LegacyOwnKeys.AreJoined(call, command)) return LegacyOwnKeys.Join(OwnKeys(command), Generate(call));
+        return OwnKeyOf(call, command) ?? Generate(call);
     }
 
     /// <summary>
@@ -86,9 +85,7 @@ internal static class IdempotencyKeys
         return renewed.Length <= LengthMax ? renewed : Hash(renewed);
     }
 
-    /// <summary>Earlier releases joined a generated key only to an own key in the default header.</summary>
-    private static bool UsesOwn(StepCall call, SagaCommand command)
-        => call.State.OwnKeys || call.Blueprint is JsonBlueprint || !IdempotencyHeader.IsDefault(command);
+    private static bool UsesOwn(StepCall call, SagaCommand command) => !LegacyOwnKeys.AreJoined(call, command);
 
     private static List<string> OwnKeys(SagaCommand command)
         => [.. (command.Headers ?? []).Where(header => IdempotencyHeader.Is(header.Key, command)).Select(header => header.Value)];

@@ -73,23 +73,13 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         return step.Do == SagaCommand.DelayKind ? WithoutResult : StepFailures.NoSignal(step, saga.WaitTimeOf(step));
     }
 
-    /// <summary>
-    /// Whether the undo of a step that was done must name the step's receipt. From that, the target learns if the step changed nothing, so
-    /// that there is nothing to undo. Only rows of earlier releases do not say that themselves.
-    /// </summary>
-    private bool AsksWhatWasChanged(StepCall call, SagaCommand command)
-    {
-        if (!call.Attempt.Undo) return false;
-        return legacyReceipts.DecidesUndo(call.State, call.Step, call.Now) && EntitySteps.SharesTarget(call, command);
-    }
-
     private async Task<CallOutcome> MakeAndSendAsync(StepCall call, bool undoesDoubt, CancellationToken stopping)
     {
         if (StepCommands.Make(call, out var command) is { } failure) return failure;
         if (call.Attempt.InDoubt && CheckRepeat(call, command, undoesDoubt: false) is { } unsafeRepeat) return unsafeRepeat;
         if (SharedKeys.Check(call, command) is { } shared) return shared;
         if (undoesDoubt) return await UndoDoubtAsync(call, command, stopping);
-        return await SendAsync(new StepRequest(call, command, NeedsReceipt: AsksWhatWasChanged(call, command)), stopping);
+        return await SendAsync(new StepRequest(call, command, NeedsReceipt: legacyReceipts.DecidesUndo(call, command)), stopping);
     }
 
     /// <summary>

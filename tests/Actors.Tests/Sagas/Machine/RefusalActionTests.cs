@@ -129,18 +129,6 @@ public sealed class RefusalActionTests
         Assert.Equal(Payment, State.ResultOf("paid"));
     }
 
-    [Fact]
-    public void A_repeated_signal_frees_a_saga_that_an_earlier_release_has_left_stuck_with_it()
-    {
-        Start(Open + Wait);
-        Done("{}");
-        Fail(No);
-        _image = _image with { State = SagaSignals.Add(State, new SignalSaga("paid", Payment), _now, by: null) };
-        Signal();
-
-        Assert.Equal(SagaStatus.Completed, State.Status);
-    }
-
     [Theory]
     [InlineData("'do':{'url':'https://a.example/'},'continueOn':['no']", true)]
     [InlineData("'do':{'url':'https://a.example/','headers':{'Idempotency-Key':'{{input.list.0}}'}}", true)]

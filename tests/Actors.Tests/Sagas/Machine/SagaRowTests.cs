@@ -9,7 +9,7 @@ namespace Actors.Tests.Sagas;
 public sealed class SagaRowTests
 {
     /// <summary>No saga has all of this at once. Each member has another value than its default.</summary>
-    private static readonly string FullRow = """
+    internal static readonly string FullRow = """
         {"format":5,"definition":"order","definitionVersion":2,"planHash":"abc+3","start":5,"callerNonce":6,"input":{"a":1},
         "inputHash":"def","status":"stuck","direction":"backward","cursor":1,"step":"hold","results":[{"step":"a","value":1}],
         "signals":[{"step":"b","value":2}],"refusals":{"a":{"count":1,"code":"no"}},"ownKeys":true,"chain":{"hops":1,"width":2},
@@ -33,16 +33,6 @@ public sealed class SagaRowTests
         // The member "trace" is only read.
         Assert.Equal(typeof(SagaRow).GetProperties().Length - 1, JsonNode.Parse(FullRow)!.AsObject().Count);
         Assert.Equal(FullRow, StateJson.Write(StateJson.Read<SagaState>(FullRow)));
-    }
-
-    [Fact]
-    public void The_trace_of_a_released_row_is_read_into_its_metadata()
-    {
-        var row = JsonNode.Parse(FullRow)!.AsObject();
-        row.Remove("metadata");
-        row["trace"] = "released";
-
-        Assert.Equal(new Metadata("released"), StateJson.Read<SagaState>(row.ToJsonString()).Metadata);
     }
 
     [Fact]

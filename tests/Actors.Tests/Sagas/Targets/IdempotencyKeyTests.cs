@@ -21,17 +21,6 @@ public sealed class IdempotencyKeyTests
         Assert.Empty(IdempotencyKeys.Remove(command));
     }
 
-    [Fact]
-    public void A_saga_that_an_earlier_release_has_started_keeps_its_keys()
-    {
-        var call = CallOf(request => request.WithHeader("Idempotency-Key", "invoice-1"), ownKeys: false);
-        var generated = IdempotencyKeys.OfUndone(UndoOf(call));
-
-        Assert.Null(StepCommands.Make(call, out var command));
-        Assert.Matches("^[0-9a-f]{32}$", generated);
-        Assert.Equal($"invoice-1, {generated}", IdempotencyKeys.Of(call, command));
-    }
-
     [Theory]
     [InlineData("", 1, "is empty")]
     [InlineData(" ", 1, "is empty")]
@@ -57,9 +46,9 @@ public sealed class IdempotencyKeyTests
         Assert.Equal(SagaErrorCodes.InvalidKey, StepCommands.Make(UndoOf(call), out _)?.Code);
     }
 
-    private static StepCall UndoOf(StepCall call) => call with { Attempt = call.Attempt with { Undo = true } };
+    internal static StepCall UndoOf(StepCall call) => call with { Attempt = call.Attempt with { Undo = true } };
 
-    private static StepCall CallOf(Func<HttpCommand, HttpCommand> withKey, bool ownKeys = true, bool isShared = false)
+    internal static StepCall CallOf(Func<HttpCommand, HttpCommand> withKey, bool ownKeys = true, bool isShared = false)
     {
         var request = HttpCommand.Post("https://a.example/");
         var blueprint = new SagaBuilder<Order>()
