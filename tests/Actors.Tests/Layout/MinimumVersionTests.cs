@@ -22,8 +22,18 @@ public sealed class MinimumVersionTests
         Assert.All(asked, package =>
         {
             var rows = documented.Where(row => package.Name.StartsWith(row.Prefix, StringComparison.Ordinal));
-            Assert.Equal(rows.OrderBy(row => row.Prefix.Length).LastOrDefault().Version, package.Override ?? VersionOf(package.Name));
+            var range = package.Override ?? VersionOf(package.Name);
+            Assert.Equal(rows.OrderBy(row => row.Prefix.Length).LastOrDefault().Version, MinimumOf(range));
         });
+    }
+
+    [Fact]
+    public void Orleans_is_required_below_its_next_major_version()
+    {
+        var orleans = Central.Descendants("PackageVersion")
+            .Where(entry => ((string)entry.Attribute("Include")!).StartsWith("Microsoft.Orleans.", StringComparison.Ordinal));
+
+        Assert.Equal("[10.4.1,11)", Assert.Single(orleans.Select(entry => (string?)entry.Attribute("Version")).Distinct()));
     }
 
     // It would add to each package the version of everything that only a test names.
@@ -34,6 +44,8 @@ public sealed class MinimumVersionTests
     private static bool IsLibrary(string project) => Repository.Under(project, "src")
         && !Repository.Under(project, "src/Actors.Cli")
         && !Repository.Under(project, "src/Actors.Templates");
+
+    private static string? MinimumOf(string? range) => range?.TrimStart('[').Split(',')[0];
 
     private static string? VersionOf(string package) => Central.Descendants("PackageVersion")
         .Single(entry => (string?)entry.Attribute("Include") == package)
