@@ -42,6 +42,7 @@ internal sealed class OutboxInstruments
         return Source.StartActivity("outbox deliver", ActivityKind.Producer, parent)
             ?.SetTag("actors.outbox.target", message.Target)
             .SetTag("messaging.system", "actors")
+            .SetTag("messaging.operation.name", "deliver")
             .SetTag("messaging.message.id", message.Id.ToString());
     }
 

@@ -34,6 +34,7 @@ public sealed class OutboxSpanTests
         using var delivery = OutboxInstruments.StartDelivery(new OutboxMessage(), trace);
 
         Assert.Equal("actors", delivery!.GetTagItem("messaging.system"));
+        Assert.Equal("deliver", delivery.GetTagItem("messaging.operation.name"));
     }
 
     private static TracerProvider Trace(Exported exported, string source) => Sdk.CreateTracerProviderBuilder()
