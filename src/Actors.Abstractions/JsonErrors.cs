@@ -45,7 +45,7 @@ public static class JsonErrors
         {
             // The last two are thrown for half of a surrogate pair.
             var sentence = $"The {what} is not valid JSON.";
-            return JsonInput.TryRead(json, out _, out var fault) ? sentence : $"{sentence} {fault}";
+            return JsonInput.Strict.TryRead(json, out _, out var fault) ? sentence : $"{sentence} {fault}";
         }
     }
 

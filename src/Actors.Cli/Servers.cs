@@ -38,7 +38,7 @@ internal sealed record Servers(string? Chosen, SortedDictionary<string, string> 
         if (!File.Exists(Path)) return new Servers(null, []);
 
         var bytes = InputFile.Read(Path, () => InputFile.Open(Path), BytesMax);
-        if (!JsonInput.TryRead(bytes, charset: null, out var json, out var fault)) throw Invalid(fault);
+        if (!JsonInput.Strict.TryRead(bytes, out var json, out var fault)) throw Invalid(fault);
         try
         {
             var servers = JsonSerializer.Deserialize<Servers>(json.Span, Cell.Block);

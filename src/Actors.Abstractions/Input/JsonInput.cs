@@ -1,67 +1,78 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 
 namespace Actors.Input;
 
-/// <summary>Reads the JSON text of request bodies, files and arguments.</summary>
-internal static class JsonInput
+/// <summary>Reads the JSON text of request bodies, files and arguments, and checks that it is one value that all readers accept.</summary>
+internal sealed class JsonInput(JsonDocumentOptions options)
 {
-    private static readonly JsonDocumentOptions Strict = new() { MaxDepth = ActorsJson.DepthMax, AllowDuplicateProperties = false };
-    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private const string HalfPair = "The text has half of a surrogate pair, such as \\ud800. Use whole characters.";
 
-    /// <summary>Decodes a text, and checks that it is one JSON value that every reader accepts.</summary>
+    internal static JsonInput Strict { get; } = new(new() { MaxDepth = ActorsJson.DepthMax, AllowDuplicateProperties = false });
+
+    /// <summary>Also allows comments and trailing commas, as <c>appsettings.json</c> does.</summary>
+    internal static JsonInput Relaxed { get; }
+        = new(Strict.Options with { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
+
+    /// <summary>The options with which to parse what this reader has returned.</summary>
+    internal JsonDocumentOptions Options => options;
+
+    /// <summary>Decodes and checks a text.</summary>
     /// <param name="bytes">The text as it was sent or saved.</param>
-    /// <param name="charset">The declared charset, if any.</param>
     /// <param name="json">The same text in UTF-8, without a byte order mark.</param>
     /// <param name="fault">Where the first error is, and what to do. It quotes no value, because that can be a secret.</param>
-    internal static bool TryRead(
-        ReadOnlyMemory<byte> bytes, string? charset, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? fault)
+    internal bool TryRead(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? fault)
     {
-        if (!UnicodeText.TryDecode(bytes, charset, out json, out fault)) return false;
+        json = bytes;
 
-        // The parser is faster than the search for errors, but does not check that escapes are whole characters.
-        var hasEscapes = json.Span.IndexOf("\\ud"u8) >= 0 || json.Span.IndexOf("\\uD"u8) >= 0;
-        if (!hasEscapes && Parses(json)) return true;
-
-        fault = JsonSyntax.FindError(json.Span);
+        // Nearly every request body is like this, and needs no copy.
+        var isPlainUtf8 = Utf8.IsValid(bytes.Span) && !bytes.Span.StartsWith(Encoding.UTF8.Preamble);
+        if (isPlainUtf8) fault = FindError(json);
+        else if (TextInput.TryDecode(bytes.ToArray(), out var text)) return TryRead(text, out json, out fault);
+        else fault = TextInput.NotUtf8;
         return fault is null;
     }
 
-    /// <summary>Reads a text that is decoded already.</summary>
-    internal static bool TryRead(string text, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? fault)
-    {
-        json = default;
-        return TryEncode(text, out var bytes, out fault) && TryRead(bytes, charset: null, out json, out fault);
-    }
-
-    internal static bool TryEncode(string text, out ReadOnlyMemory<byte> bytes, [NotNullWhen(false)] out string? fault)
+    /// <summary>Checks a text that is decoded already.</summary>
+    internal bool TryRead(string text, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? fault)
     {
         try
         {
-            // The mark keeps a text with zero characters from being taken for UTF-16.
-            bytes = StrictUtf8.GetBytes($"\uFEFF{text.TrimStart('\uFEFF')}");
-            fault = null;
-            return true;
+            json = TextInput.StrictUtf8.GetBytes(text.TrimStart('\uFEFF'));
+            fault = FindError(json);
         }
         catch (EncoderFallbackException)
         {
-            bytes = default;
-            fault = "The text has half of a surrogate pair. Use whole characters.";
-            return false;
+            json = default;
+            fault = HalfPair;
         }
+
+        return fault is null;
     }
 
-    private static bool Parses(ReadOnlyMemory<byte> json)
+    /// <summary>Returns the first error in valid UTF-8, or null if there is none.</summary>
+    internal string? FindError(ReadOnlyMemory<byte> json)
     {
         try
         {
-            using var document = JsonDocument.Parse(json, Strict);
-            return true;
+            using var document = JsonDocument.Parse(json, options);
+
+            // Only writing checks that escapes are whole characters.
+            var hasSurrogates = json.Span.IndexOf("\\ud"u8) >= 0 || json.Span.IndexOf("\\uD"u8) >= 0;
+            if (!hasSurrogates) return null;
+            using var writer = new Utf8JsonWriter(Stream.Null);
+            document.WriteTo(writer);
+            return null;
         }
-        catch (JsonException)
+        catch (JsonException exception)
         {
-            return false;
+            return JsonSyntax.Explain(json.Span, exception);
+        }
+        catch (InvalidOperationException)
+        {
+            return HalfPair;
         }
     }
 }

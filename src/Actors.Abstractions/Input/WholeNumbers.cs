@@ -54,7 +54,7 @@ internal static class WholeNumbers
     /// <summary>Returns the text with plain integers where the type has integers, or null if that changes nothing.</summary>
     private static byte[]? Rewrite(ReadOnlyMemory<byte> json, JsonTypeInfo type)
     {
-        if (JsonSyntax.FindError(json.Span) is not null) return null;
+        if (JsonInput.Strict.FindError(json) is not null) return null;
 
         using var document = JsonDocument.Parse(json);
         List<byte> rewritten = [];

@@ -1,4 +1,3 @@
-using System.Text;
 using Actors.Cli.Input;
 using Actors.Input;
 
@@ -65,12 +64,9 @@ internal sealed class CallerToken
     {
         const string What = $"The file in {FileVariable}";
         var bytes = InputFile.Read(What, Open, BytesMax);
-        if (!UnicodeText.TryDecode(bytes, charset: null, out var utf8, out var fault))
-        {
-            throw new UsageException($"{What} is not valid. {fault}");
-        }
+        if (!TextInput.TryDecode(bytes, out var text)) throw new UsageException($"{What} is not valid. {TextInput.NotUtf8}");
 
-        return Clean(Encoding.UTF8.GetString(utf8.Span), What) ?? throw new UsageException($"{What} is empty. Write the token into it.");
+        return Clean(text, What) ?? throw new UsageException($"{What} is empty. Write the token into it.");
 
         Stream Open()
         {

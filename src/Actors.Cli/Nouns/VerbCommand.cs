@@ -31,7 +31,7 @@ internal sealed partial class VerbCommand
         _flags = [.. verb.Options.Where(part => part.Place == Place.Flag).Select(part => (part, ToFlag(part)))];
         _json = new("JSON")
         {
-            Description = "The JSON to send, its file, or '-' for standard input." + (verb.WritesDocument ? "" : " [default: {}]"),
+            Description = "The JSON to send, its file, or '-' for standard input." + (verb.WritesDocument ? "" : " [default in a terminal: {}]"),
             Arity = verb.WritesDocument ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne,
         };
     }

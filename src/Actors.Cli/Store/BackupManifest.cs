@@ -39,7 +39,7 @@ internal sealed record BackupManifest(int Format, Guid Id, DateTimeOffset Create
     /// <exception cref="FormatException">The message completes a sentence about the file.</exception>
     internal static BackupManifest Parse(byte[] bytes)
     {
-        if (!JsonInput.TryRead(bytes, charset: null, out var json, out var fault)) throw new FormatException($"is damaged. {fault}");
+        if (!JsonInput.Strict.TryRead(bytes, out var json, out var fault)) throw new FormatException($"is damaged. {fault}");
         try
         {
             var format = JsonSerializer.Deserialize<Header>(json.Span, Json)?.Format ?? 0;

@@ -46,8 +46,7 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         services.AddSingleton<HostUsers>().AddSingleton<CallerReader>();
         services.AddSingleton(asked);
         MisplacedSettings.AddCheck<SecurityOptions>(services, Protection.Authentication, options => options.IsOn);
-        services.AddSingleton<IValidateOptions<SecurityOptions>>(
-            provider => new DroppedArguments(builder.Configuration, provider.GetRequiredService<SettingsWarnings>()));
+        services.AddSingleton<IValidateOptions<SecurityOptions>>(new DroppedArguments(builder.Configuration));
         builder.AddActorsLogging();
         services.AddActorsClient();
         services.AddHostedService<AddressCheck>();

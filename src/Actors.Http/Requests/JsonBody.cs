@@ -61,9 +61,9 @@ internal static class JsonBody
     // Checks first that the body is JSON at all: "not JSON" and "the wrong JSON" are different errors.
     private static async Task<ReadOnlyMemory<byte>> ReadTextAsync(HttpRequest request)
     {
-        var charset = JsonMediaTypes.Check(request);
+        JsonMediaTypes.Check(request);
         var bytes = await ReadBytesAsync(request).ConfigureAwait(false);
-        if (!JsonInput.TryRead(bytes, charset, out var json, out var fault))
+        if (!JsonInput.Strict.TryRead(bytes, out var json, out var fault))
         {
             throw new RefusedException(new Refusal(ActorsErrorCode.MalformedJson, $"The body is not valid JSON. {fault}"));
         }
@@ -112,7 +112,7 @@ internal static class JsonBody
         var allowed = string.Join(", ", members.DefaultIfEmpty("none"));
 
         // A single line tells nothing, and is usually not what the user has written: the command sends each file so.
-        var line = json.Span.Trim("\r\n"u8).Contains((byte)'\n') ? $"Line {TextPosition.After(json.Span[..offset]).Line}: " : "";
+        var line = json.Span.Trim("\r\n"u8).Contains((byte)'\n') ? $"Line {json.Span[..offset].Count((byte)'\n') + 1}: " : "";
         return $"{line}{cause} Allowed members{mismatch.Within}: {allowed}.";
     }
 

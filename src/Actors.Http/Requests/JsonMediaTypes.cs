@@ -14,11 +14,11 @@ internal static class JsonMediaTypes
     private const string Usual = $"Send the header 'Content-Type: {Plain}'.";
     private const string UseMergePatch = $"Send a JSON merge patch (RFC 7396), such as {{\"a\":3}}, with 'Content-Type: {MergePatch}'.";
 
-    /// <summary>Checks the media type of the body, and returns its charset, or null.</summary>
+    /// <summary>Checks the media type of the body. JSON has no charset of its own (RFC 8259).</summary>
     /// <exception cref="RefusedException">The body is not plain JSON.</exception>
-    internal static string? Check(HttpRequest request)
+    internal static void Check(HttpRequest request)
     {
-        if (request.ContentType == Plain) return null;
+        if (request.ContentType == Plain) return;
         if (!request.HasJsonContentType()) throw Refuse(request, $"The body must be JSON. {Usual}");
 
         var header = MediaTypeHeaderValue.Parse(request.ContentType);
@@ -34,8 +34,6 @@ internal static class JsonMediaTypes
         {
             throw Refuse(request, $"The type '{type}' is a patch, but this request needs a whole value. {Usual}");
         }
-
-        return HeaderUtilities.RemoveQuotes(header.Charset).Value;
     }
 
     /// <summary>Refuses a JSON Patch (RFC 6902) that is declared as plain JSON. As a merge patch it would replace the document.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 
@@ -20,6 +21,7 @@ internal sealed class OutboundCaller : IDisposable
         _http = new HttpClient(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
+            AutomaticDecompression = DecompressionMethods.All,
             ConnectCallback = _connector.ConnectAsync,
             ConnectTimeout = TimeSpan.FromSeconds(10),
 
@@ -32,7 +34,6 @@ internal sealed class OutboundCaller : IDisposable
             Timeout = Timeout.InfiniteTimeSpan,
         };
         _http.DefaultRequestHeaders.UserAgent.ParseAdd("Actors");
-        _http.DefaultRequestHeaders.AcceptEncoding.ParseAdd(ContentCodings.Accepted);
     }
 
     public void Dispose()

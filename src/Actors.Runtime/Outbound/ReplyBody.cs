@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Actors.Input;
 
 namespace Actors.Outbound;
 
@@ -8,44 +9,29 @@ internal static class ReplyBody
 {
     private const int BytesMax = 1024 * 1024;
 
-    // The mark of UTF-32 begins with that of UTF-16.
-    private static readonly Encoding[] Marked = [Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode];
-
     /// <summary>Returns the reply with the body's text.</summary>
     internal static async Task<OutboundReply> ReadAsync(
         OutboundReply head, HttpContent content, LargeBodySlot? slot, CancellationToken cancellationToken)
     {
-        var bytes = await ReceiveAsync(content, slot, cancellationToken).ConfigureAwait(false);
-
-        // A few compressed bytes can be a large body.
-        var isCompressed = content.Headers.ContentEncoding.Count > 0;
-        if (slot is not null && isCompressed) await slot.TakeAsync(cancellationToken).ConfigureAwait(false);
-        var hasUnknownCoding = false;
+        ArrayBufferWriter<byte> body;
         try
         {
-            foreach (var coding in content.Headers.ContentEncoding.Reverse())
-            {
-                if (bytes.Length == 0 || coding.Equals("identity", StringComparison.OrdinalIgnoreCase)) continue;
-
-                var decompressed = ContentCodings.Decompress(coding, bytes, BytesMax);
-                hasUnknownCoding |= decompressed is null;
-                bytes = decompressed ?? bytes;
-            }
+            body = await ReceiveAsync(content, slot, cancellationToken).ConfigureAwait(false);
         }
-        catch (InvalidDataException)
+        catch (Exception exception) when (exception is InvalidDataException or InvalidOperationException)
         {
+            // The body is not compressed as its header says. Brotli reports that with the second type.
             return head with { Fault = OutboundFault.Undecodable };
         }
 
-        var reply = Decode(head, bytes.AsSpan(0, Math.Min(bytes.Length, BytesMax)), content.Headers.ContentType?.CharSet);
-
-        // Some servers name a charset as the coding. Only binary data shows that an unknown coding was applied.
-        var isBinary = hasUnknownCoding && reply.Text.AsSpan().ContainsAnyInRange('\0', '\b');
-        return isBinary || bytes.Length > BytesMax ? reply with { Fault = OutboundFault.Undecodable } : reply;
+        var bytes = body.WrittenSpan[..Math.Min(body.WrittenCount, BytesMax)].ToArray();
+        var reply = Decode(head, bytes, EncodingOf(content.Headers.ContentType?.CharSet));
+        return body.WrittenCount > BytesMax ? reply with { Fault = OutboundFault.Undecodable } : reply;
     }
 
     /// <summary>Reads the body, but stops soon after the limit.</summary>
-    private static async Task<byte[]> ReceiveAsync(HttpContent content, LargeBodySlot? slot, CancellationToken cancellationToken)
+    private static async Task<ArrayBufferWriter<byte>> ReceiveAsync(
+        HttpContent content, LargeBodySlot? slot, CancellationToken cancellationToken)
     {
         var bytes = new ArrayBufferWriter<byte>();
         var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
@@ -58,38 +44,30 @@ internal static class ReplyBody
             if (slot is not null && isLarge) await slot.TakeAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        return bytes.WrittenSpan.ToArray();
+        return bytes;
     }
 
-    private static OutboundReply Decode(OutboundReply head, ReadOnlySpan<byte> bytes, string? charset)
-    {
-        foreach (var marked in Marked)
-        {
-            if (bytes.StartsWith(marked.Preamble)) return Decode(head, bytes[marked.Preamble.Length..], marked);
-        }
-
-        return Decode(head, bytes, charset is null ? Encoding.UTF8 : Find(charset.Trim('"')));
-    }
-
-    private static OutboundReply Decode(OutboundReply head, ReadOnlySpan<byte> bytes, Encoding encoding)
+    private static OutboundReply Decode(OutboundReply head, byte[] bytes, Encoding encoding)
     {
         var strict = (Encoding)encoding.Clone();
         strict.DecoderFallback = DecoderFallback.ExceptionFallback;
         try
         {
-            return head with { Text = strict.GetString(bytes) };
+            return head with { Text = TextInput.Decode(bytes, strict) };
         }
         catch (DecoderFallbackException)
         {
-            return head with { Text = encoding.GetString(bytes), Fault = OutboundFault.Undecodable };
+            // An undo can still find the id that it needs.
+            return head with { Text = TextInput.Decode(bytes, encoding), Fault = OutboundFault.Undecodable };
         }
     }
 
-    private static Encoding Find(string charset)
+    private static Encoding EncodingOf(string? charset)
     {
+        if (charset?.Trim('"') is not { } name) return Encoding.UTF8;
         try
         {
-            return CodePagesEncodingProvider.Instance.GetEncoding(charset) ?? Encoding.GetEncoding(charset);
+            return CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
         }
         catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
         {

@@ -7,9 +7,6 @@ namespace Actors.Tests.Cli;
 [Collection(LongestFirst.BesideLast)]
 public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, IDisposable
 {
-    private const string Warning =
-        "actors: Standard input is not read. Add the argument '-' to send it, or \"{}\" to send an empty object.\n";
-
     private readonly Script _script = new();
 
     public void Dispose() => _script.Dispose();
@@ -30,13 +27,11 @@ public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, 
     }
 
     [Theory]
-    [InlineData("""printf '{"value":"M\xfcller"}' | actors entity send document d put -""", "Line 1 has bytes that are not UTF-8", 2)]
+    [InlineData("""printf '{"value":"M\xfcller"}' | actors entity send document d put -""", "The text is not UTF-8", 2)]
     [InlineData("""actors entity send document d put $'{"value":"M\xfcller"}'""", "Argument 6 is not UTF-8", 2)]
     [InlineData("actors entity send document d put @/dev/zero", "is too large", 2)]
-    [InlineData("""echo '{"a":1}' > in.json; actors entity send counter c get < in.json""", "Add the argument '-'", 2)]
-    [InlineData("""echo '{"a":1}' > in.json; sh -c 'actors entity send counter c get < in.json; exit $?'""", "Add the argument '-'", 2)]
-    [InlineData("""{ sleep 1; echo '{"a":1}'; } | actors entity send counter c get""", "Add the argument '-'", 2)]
-    [InlineData("timeout 20 actors entity send document d put - <&-", "Standard input is closed", 2)]
+    [InlineData("""echo '{"a":1}' > in.json; actors entity send counter c get < in.json""", "Add '-' to send", 2)]
+    [InlineData("""echo '{"a":1}' | actors entity send counter c get""", "Add '-' to send", 2)]
     [InlineData("actors entity send document d put null", "The argument JSON is null", 2)]
     [InlineData("actors entity put document d", "Required argument missing", 2)]
     [InlineData("actors lock list ada:secret@host:7400", "'***@host:7400'", 2)]
@@ -53,14 +48,12 @@ public sealed class CommandInputTests(HttpNode node) : IClassFixture<HttpNode>, 
         Assert.EndsWith($"exit {code}\n", output, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(@"printf 'a\nb\n' | while read -r id; do actors entity send counter $id get; done", "value  0\nvalue  0\n")]
-    [InlineData(@"printf '{}\n{}\n' > all; while read -r _; do actors entity send counter a get; done < all", "value  0\nvalue  0\n")]
-    [InlineData("mkfifo open; exec 0<>open; actors entity send counter a get; true", Warning + "value  0\n")]
-    [InlineData("actors entity send counter a get <&-; actors entity send counter a get 0>/dev/null", "value  0\nvalue  0\n")]
-    [InlineData("echo '{}' | { actors entity send counter a get; cat; }", Warning + "value  0\n{}\n")]
-    public async Task Input_that_the_command_has_inherited_is_left_alone(string script, string expected)
-        => Assert.Equal(expected, await RunAsync(script));
+    [Fact]
+    public async Task Input_that_the_command_has_inherited_is_left_alone()
+    {
+        var output = await RunAsync(@"printf 'a\nb\n' | while read -r id; do actors entity send counter $id get {}; done");
+        Assert.Equal("value  0\nvalue  0\n", output);
+    }
 
     [Fact]
     public async Task A_settings_file_is_put_as_it_is()

@@ -15,23 +15,14 @@ public sealed class MisplacedSettingsTests
     [InlineData("actors:security:ownertokenfile canary", "actors:security:ownertokenfile")]
     [InlineData("\u2013Actors:Security:OwnerTokenFile=canary", "Actors:Security:OwnerTokenFile")]
     [InlineData("--verbose --Actors:Storage:SecretKeys:0 canary", "Actors:Storage:SecretKeys:0")]
-    public async Task A_dropped_security_argument_stops_the_start(string line, string name)
+    [InlineData("--verbose --Actors:ClusterId=one", "Actors:ClusterId")]
+    [InlineData("Actors:ClusterId one", "Actors:ClusterId")]
+    public async Task A_dropped_argument_stops_the_start(string line, string name)
     {
         await using var settings = await TestSettings.CheckArgumentsAsync(line);
         var fault = Assert.Single(settings.Faults);
         Assert.StartsWith($"The argument {name} has no effect.", fault, StringComparison.Ordinal);
         Assert.DoesNotContain("canary", fault, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("--verbose --Actors:ClusterId=one")]
-    [InlineData("--Actors:ClusterId=one --verbose --Actors:ClusterId=two")]
-    [InlineData("Actors:ClusterId one")]
-    public async Task Another_dropped_argument_gets_a_warning(string line)
-    {
-        await using var settings = await TestSettings.CheckArgumentsAsync(line);
-        Assert.Empty(settings.Faults);
-        Assert.StartsWith("The argument Actors:ClusterId has no effect.", Assert.Single(settings.Warnings), StringComparison.Ordinal);
     }
 
     [Theory]

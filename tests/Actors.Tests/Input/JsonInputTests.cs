@@ -20,59 +20,41 @@ public sealed class JsonInputTests
     [InlineData("utf-8")]
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
-    [InlineData("utf-32")]
-    [InlineData("utf-32BE")]
-    public void Each_Unicode_encoding_gives_the_same_text(string name)
+    public void A_text_with_a_byte_order_mark_is_decoded(string name)
     {
         var encoding = Encoding.GetEncoding(name);
-        Assert.Equal(Sample, Read(encoding.GetBytes(Sample)));
-        Assert.Equal(Sample, Read([.. encoding.Preamble, .. encoding.GetBytes(Sample)], "iso-8859-1"));
+        byte[] bytes = [.. encoding.Preamble, .. encoding.GetBytes(Sample)];
+
+        Assert.True(JsonInput.Strict.TryRead(bytes, out var json, out var fault), fault);
+        Assert.Equal(Sample, Encoding.UTF8.GetString(json.Span));
     }
 
     [Theory]
-    [InlineData("22FC8022", "windows-1252", "\"ü€\"")]
-    [InlineData("22FC22", "ISO-8859-1", "\"ü\"")]
-    [InlineData("22C3BC22", "ISO-8859-1", "\"ü\"")]
-    [InlineData("22C3BC22", "utf8", "\"ü\"")]
-    [InlineData("22C3BC22", "gbk", "\"眉\"")]
-    public void A_charset_decodes_what_is_not_UTF8(string bytes, string charset, string expected)
-        => Assert.Equal(expected, Read(Convert.FromHexString(bytes), charset));
-
-    [Theory]
-    [InlineData("0A0A22FC22", null, "Line 3 has bytes that are not UTF-8")]
-    [InlineData("22FC22", "us-ascii", "not US-ASCII")]
-    [InlineData("22FC22", "klingon", "the charset 'klingon' is unknown")]
-    [InlineData("22FC22", "utf-7", "the charset 'utf-7' is unknown")]
-    [InlineData("FFFE220000D82200", null, "not UTF-16")]
-    [InlineData("FFFE310031", null, "not UTF-16")]
-    public void Bytes_that_are_not_valid_are_refused(string bytes, string? charset, string cause)
+    [InlineData("22FC22")]
+    [InlineData("EFBBBF22FC22")]
+    [InlineData("7B007D00")]
+    [InlineData("007B007D")]
+    public void Another_encoding_is_refused(string bytes)
     {
-        Assert.False(JsonInput.TryRead(Convert.FromHexString(bytes), charset, out _, out var fault));
-        Assert.Contains(cause, fault, StringComparison.Ordinal);
+        Assert.False(JsonInput.Strict.TryRead(Convert.FromHexString(bytes), out _, out var fault));
+        Assert.EndsWith("Save or send it as UTF-8.", fault, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(" \n", "The text is empty.")]
-    [InlineData("{\n\"a\":1,\n\"b\":2,\n}", "Line 4, column 1: There is a comma before")]
+    [InlineData("{\n\"a\":1,\n\"b\":2,\n}", "Line 4, column 1: The bracket is unexpected. Remove a comma before it")]
     [InlineData("{\r\n\"ü\":1, // why\r\n}", "Line 2, column 8: JSON has no comments")]
-    [InlineData("{\r\"a\":1,\r\"a\":2}", "Line 3, column 1: The object has this member already")]
+    [InlineData("{\"a\":1,\"a\":2}", "An object has a member twice")]
     [InlineData("{owner:Ada}", "Line 1, column 2: Names and strings need double quotes. If a shell has removed them")]
-    [InlineData("{ owner: Ada }", "Line 1, column 3: Names and strings need double quotes. If a shell has removed them")]
-    [InlineData("'{owner:Ada}'", "Line 1, column 1: The text is in single quotes")]
-    [InlineData("'{}'", "Line 1, column 1: The text is in single quotes")]
-    [InlineData("{owner:\"Ada\"}", "Line 1, column 2: This character is unexpected")]
-    [InlineData("{'a':1}", "Line 1, column 2: Names and strings need straight double quotes")]
-    [InlineData("{\"a\":\"C:\\data\"}", "Line 1, column 10: The string has an unknown escape")]
-    [InlineData("{\"a\":\"b\n}", "Line 1, column 8: The string has a line break")]
-    [InlineData("{\"a\":\u00a01}", "Line 1, column 6: The invisible character U+00A0")]
-    [InlineData("{\"a\":[1\n", "Line 1, column 8: The text ends too early")]
-    [InlineData("[-Infinity]", "Line 1, column 3: JSON has no NaN or Infinity")]
-    [InlineData("{}\n{}", "Line 2, column 1: There is more text")]
-    [InlineData("[\"\\uD800\"]", "Line 1, column 2: The string has half of a surrogate pair")]
-    [InlineData("{\"pin\":t0psecret}", "Line 1, column 9: This character is unexpected")]
+    [InlineData("'{owner:Ada}'", "Line 1, column 1: Names and strings need double quotes. If a shell has removed them")]
+    [InlineData("{\"a\":“b”}", "Line 1, column 6: Names and strings need straight double quotes")]
+    [InlineData("{\"a\":[1]", "Line 1, column 9: The text ends too early")]
+    [InlineData("[\"\\uD800\"]", "The text has half of a surrogate pair")]
+    [InlineData("{\"\\ud800\":1}", "The text has half of a surrogate pair")]
+    [InlineData("{\"pin\":t0psecret}", "Line 1, column 9: The character is unexpected")]
     public void An_error_has_its_place_and_cause(string text, string expected)
     {
-        Assert.False(JsonInput.TryRead(text, out _, out var fault));
+        Assert.False(JsonInput.Strict.TryRead(text, out _, out var fault));
         Assert.StartsWith(expected, fault, StringComparison.Ordinal);
     }
 
@@ -81,7 +63,7 @@ public sealed class JsonInputTests
     [InlineData(65, false)]
     [InlineData(500_000, false)]
     public void Nesting_is_limited(int depth, bool isValid)
-        => Assert.Equal(isValid, JsonInput.TryRead(new string('[', depth) + new string(']', depth), out _, out _));
+        => Assert.Equal(isValid, JsonInput.Strict.TryRead(new string('[', depth) + new string(']', depth), out _, out _));
 
     [Fact]
     public void A_whole_number_is_an_integer_wherever_the_type_has_one()
@@ -119,25 +101,10 @@ public sealed class JsonInputTests
         string[] samples = [Sample, "12", "\"a\"", "[]"];
         return Fuzz.CheckAsync(20_000, () => fuzz.Damage(fuzz.One(samples), Pieces), text =>
         {
-            var isRead = JsonInput.TryRead(text, out _, out var fault);
+            var isRead = JsonInput.Strict.TryRead(text, out _, out var fault);
             var parserFault = Record.Exception(() => ActorsJson.Write(ActorsJson.Read<JsonElement>(text.TrimStart('\uFEFF'))));
             Assert.Equal(parserFault is null, isRead);
-            if (!isRead) Assert.Matches(@"^(Line \d+, column \d+: |The text )", fault);
-        });
-    }
-
-    [Fact]
-    public Task Any_bytes_are_read_without_replacements_or_are_refused()
-    {
-        var fuzz = new Fuzz(32);
-        Encoding[] encodings = [Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode, Encoding.UTF32];
-        string?[] charsets = [null, "utf-8", "utf-16", "us-ascii", "latin1", "shift_jis", "iso-2022-jp", "gb18030", "?", ""];
-        string[] bytes = ["\0", "\xD8", "\xDC", "\x80", "\xC3", "\xFF\xFE", "\xEF\xBB\xBF", "\x1B"];
-        return Fuzz.CheckAsync(5_000, () => fuzz.Damage(Encoding.Latin1.GetString(fuzz.One(encodings).GetBytes(Sample)), bytes), text =>
-        {
-            var isRead = JsonInput.TryRead(Encoding.Latin1.GetBytes(text), fuzz.One(charsets), out var json, out var fault);
-            if (isRead) Assert.DoesNotContain('\uFFFD', JsonElement.Parse(json.Span).GetRawText());
-            else Assert.EndsWith(".", fault, StringComparison.Ordinal);
+            if (!isRead) Assert.Matches(@"^(Line \d+, column \d+: |The text |An object )", fault);
         });
     }
 
@@ -153,12 +120,6 @@ public sealed class JsonInputTests
             var explained = JsonErrors.Explain<Basket>("body", text, Assert.IsAssignableFrom<JsonException>(fault));
             Assert.Matches("Allowed members|Use one of|not valid JSON", explained);
         });
-    }
-
-    private static string Read(byte[] bytes, string? charset = null)
-    {
-        Assert.True(JsonInput.TryRead(bytes, charset, out var json, out var fault), fault);
-        return Encoding.UTF8.GetString(json.Span);
     }
 
     private sealed record Basket(int Count, long?[] More, Dictionary<string, short> ByName, decimal Price, Shape Shape);

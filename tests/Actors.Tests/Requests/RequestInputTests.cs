@@ -53,8 +53,8 @@ public sealed class RequestInputTests(HttpNode node) : IClassFixture<HttpNode>
     [Theory]
     [InlineData("utf-8", "application/json")]
     [InlineData("utf-16", "application/json")]
-    [InlineData("latin1", "application/json; charset=iso-8859-1")]
-    public async Task A_body_is_decoded_by_its_mark_or_charset(string name, string type)
+    [InlineData("utf-8", "application/json; charset=iso-8859-1")]
+    public async Task A_body_is_decoded_by_its_mark(string name, string type)
     {
         var encoding = Encoding.GetEncoding(name);
         using var response = await SendAsync("PUT", type, [.. encoding.Preamble, .. encoding.GetBytes("\"Müller\"")]);
@@ -65,13 +65,13 @@ public sealed class RequestInputTests(HttpNode node) : IClassFixture<HttpNode>
     [Fact]
     public async Task The_size_limit_applies_to_the_decoded_body()
     {
-        using var response = await SendAsync(
-            "PUT", "application/json; charset=latin1", Encoding.Latin1.GetBytes($"\"{new string('ü', 600_000)}\""));
+        byte[] body = [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes($"\"{new string('漢', 400_000)}\"")];
+        using var response = await SendAsync("PUT", "application/json", body);
         Assert.Equal(413, (int)response.StatusCode);
     }
 
     [Theory]
-    [InlineData("{\n\"events\":{},\n\"to\":{},\n}", "Line 4, column 1: There is a comma before the closing bracket. Remove it.")]
+    [InlineData("{\n\"events\":{},\n\"to\":{},\n}", "Line 4, column 1: The bracket is unexpected. Remove a comma before it")]
     [InlineData(
         "{\"to\":{},\n\"events\":{\n\"typs\":[]}}",
         "Line 3: The member '$.events.typs' is unknown. Allowed members in $.events: kind, types, prefix.")]

@@ -41,7 +41,7 @@ internal sealed class DefinitionReader
     /// <exception cref="DefinitionException">The text is no JSON that every reader accepts.</exception>
     internal static JsonElement Parse(string json)
     {
-        if (!JsonInput.TryRead(json, out var text, out var fault))
+        if (!JsonInput.Strict.TryRead(json, out var text, out var fault))
         {
             throw new DefinitionException("", $"The text is not valid JSON. {fault}");
         }
