@@ -103,7 +103,9 @@ public sealed partial class SettingReferenceTests
     {
         var known = Settings.Select(row => row.Name).Concat(OlderSpellings).ToList();
 
+        // The upgrade steps name the settings that are gone.
         var invented = from path in Directory.GetFiles(Path.Combine(Repository.Root, "docs"), "*.md")
+                       where Path.GetFileName(path) != "upgrading.md"
                        from Match match in Setting().Matches(File.ReadAllText(path))
                        let key = match.Value.Replace("__", ":", StringComparison.Ordinal)
                        where !known.Any(setting => Names(key, setting))
