@@ -64,7 +64,9 @@ public sealed class JobRegistrationTests
 
         hasLimit = false;
         await host.RestartAsync(crash: true);
-        await host.AdvanceAsync(TimeSpan.FromHours(1));
+
+        // A job can be running while the clock jumps, so the jump must be shorter than its timeout of an hour.
+        await host.AdvanceAsync(TimeSpan.FromMinutes(45));
 
         var client = host.Client.Jobs;
         JobHandle[] jobs = [client.Get<Letter>("running"), client.Get<Letter>("waiting"), client.Get<Fragile>("later")];
