@@ -1,4 +1,3 @@
-using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Actors.Commands;
 using Actors.Entities;
-using Actors.Hosting;
 using Actors.Leases;
 using Actors.Locks;
 using Actors.Records;

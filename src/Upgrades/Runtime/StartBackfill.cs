@@ -1,4 +1,3 @@
-using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
 using Actors.Telemetry;

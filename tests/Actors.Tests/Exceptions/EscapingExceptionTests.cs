@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Actors.Sagas;
-using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Actors.OpenApi;
-using Actors.Sagas;
 using Actors.Tests.Support;
 using Microsoft.OpenApi;
 

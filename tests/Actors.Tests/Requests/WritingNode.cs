@@ -3,7 +3,6 @@ using Actors.Jobs;
 using Actors.Requests;
 using Actors.Tests.Sagas;
 using Actors.Tests.Security;
-using Actors.Tests.Support;
 using Actors.Tests.Timers;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;

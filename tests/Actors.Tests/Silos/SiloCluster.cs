@@ -1,6 +1,5 @@
 using System.Net;
 using Actors.Entities;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using Shop;

@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Storage;
@@ -7,7 +6,6 @@ using Actors.Storage.Memory;
 using Actors.Testing;
 using Actors.Testing.Storage;
 using Actors.Tests.Support;
-using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Telemetry.Tickets;
 
 namespace Actors.Tests.Telemetry;
