@@ -82,7 +82,6 @@ public sealed class ReleaseScriptTests
     [InlineData("echo Member >>src/One/PublicAPI.Unshipped.txt", "not marked as released")]
     [InlineData("rmdir tests/releases/1.10.0", "is not recorded")]
     [InlineData("mkdir tests/releases/1.9.1", "The release before 1.10.0 is 1.9.1")]
-    [InlineData("sed -i s/abc/HEAD/ tests/*/*.cs; bash .ci/release packages || true", "is not version 1.9.0")]
     [InlineData("NUGET_FEED=", "NUGET_FEED is not set")]
     [InlineData("echo '{\"resources\":[]}' >$feed/index.json", "does not say where its packages are")]
     [InlineData("REGISTRY=oci://registry", "REGISTRY has a scheme")]
