@@ -109,7 +109,6 @@ internal static class DoctorCommand
             add(Alert.GroupVacant, text, "Start a member for it.");
         }
 
-        // A server of an earlier release names none.
         foreach (var subscription in overview["subscriptionProblems"]?.AsArray() ?? [])
         {
             var (finding, advice) = Explain(subscription!);
@@ -144,7 +143,6 @@ internal static class DoctorCommand
         }
         catch (ApiException fault)
         {
-            // Silos of the previous release cannot answer, which is no problem during an upgrade.
             return [Warning($"The outboxes of applications were not checked. {fault.Message}", null)];
         }
     }
@@ -153,7 +151,7 @@ internal static class DoctorCommand
     {
         try
         {
-            if (await StoreHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false) is not { } store) return [];
+            var store = await StoreHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false);
             return [.. StoreHealth.Examine(store), .. ProductionChecks.Examine(store)];
         }
         catch (ApiException fault)

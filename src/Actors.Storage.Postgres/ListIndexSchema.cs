@@ -1,7 +1,7 @@
 namespace Actors.Storage.Postgres;
 
 /// <summary>
-/// The indexes for lists by tag and by start time. They are no step of the schema, because earlier builds can use a database that has them.
+/// The indexes for lists by tag and by start time. They are no step of the schema, because a large store gets them in the background.
 /// See "Lists" in src/Upgrades/README.md.
 /// </summary>
 internal static class ListIndexSchema

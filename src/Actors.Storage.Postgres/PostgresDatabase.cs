@@ -1,6 +1,7 @@
 using Actors.Hosting;
 using Actors.Storage.Postgres.Queries;
 using Actors.Storage.Queries;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
@@ -51,7 +52,7 @@ public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDat
         _metadata = new MetadataColumn(options, _logger);
         _feed = new PostgresFeed(_member.Reads, _member.Guard, _metadata, options.HalfSentAge);
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
-        _marks = new PostgresSiloMarks(options, _member.Place);
+        _marks = new PostgresSiloMarks(options, _member.Place, () => _member.Guard.IsAwaited);
         _clock = new ClockWatch(_member.Place, _time, _logger);
         _reserve = new DiskReserve(_member.Reads, _time, _logger);
         Lanes = options.Lanes;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Actors.Upgrades;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;

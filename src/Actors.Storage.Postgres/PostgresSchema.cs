@@ -40,15 +40,13 @@ internal static class PostgresSchema
         // Not null, because a first null in a row would cost more than an empty text.
         "alter table actors.event add column if not exists by text not null default '';",
         PostgresUpgrade.Step,
+        // Only the number changes, so that 0.7.0 refuses the database.
+        "select",
     ];
 
     internal static int Latest => Steps.Length;
 
-    private const string CreateMeta =
-        $"""
-        create table actors.meta (key text primary key, value text not null);
-        insert into actors.meta values ('{MetaKeys.CreatedAt}', to_char(now() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'));
-        """;
+    private const string CreateMeta = "create table actors.meta (key text primary key, value text not null)";
 
     internal const string UpsertMeta = "insert into actors.meta values ($1, $2) on conflict (key) do update set value = excluded.value";
 
@@ -75,10 +73,6 @@ internal static class PostgresSchema
         }
     }
 
-    /// <summary>Gives a migrated database the highest number, which earlier builds refuse.</summary>
-    internal static Task ExcludeEarlierBuildsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-        => SetMetaAsync(connection, "schema", Steps.Length.ToString(CultureInfo.InvariantCulture), cancellationToken);
-
     /// <summary>Returns the version of the schema; null if the database has none yet.</summary>
     /// <exception cref="ActorsSetupException">This build does not know the version, or cannot migrate it while it is in use.</exception>
     internal static async Task<int?> CheckVersionAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
@@ -87,6 +81,9 @@ internal static class PostgresSchema
         if (meta is not string) return null;
 
         var place = $"The database '{connection.Database}'";
+
+        // Before the number: silos of this build connect only after they have raised it.
+        var silos = await EarlierSilos.FindAsync(connection, cancellationToken).ConfigureAwait(false);
         var text = await MetaAsync(connection, "schema", cancellationToken).ConfigureAwait(false);
         if (!SchemaVersion.TryParse(text, Steps.Length, out var version))
         {
@@ -94,14 +91,7 @@ internal static class PostgresSchema
             { IsTransient = SchemaVersion.IsUnfinished(text) };
         }
 
-        if (await Sql.ScalarAsync(connection, PostgresUpgrade.RunningSilos, cancellationToken).ConfigureAwait(false) is string silos)
-        {
-            throw new ActorsSetupException(
-                $"{place} must be migrated, but silos of an earlier release use it from {silos}. They would misread it afterwards. "
-                + "Nothing was changed. Stop all of them, then start this silo again.")
-            { IsTransient = true };
-        }
-
+        if (version < Latest && silos is not null) throw EarlierSilos.Refuse(place, silos);
         return version;
     }
 
@@ -122,6 +112,7 @@ internal static class PostgresSchema
             await SetMetaAsync(connection, "schema", version, cancellationToken).ConfigureAwait(false);
         }
 
+        if (found < Latest) await migration.RunAsync(EarlierSilos.Fence, cancellationToken).ConfigureAwait(false);
         if (found is not null) return;
         await migration.RunAsync(ListIndexSchema.All, cancellationToken).ConfigureAwait(false);
         await migration.RunAsync(MetadataColumn.Add, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
@@ -6,7 +7,8 @@ namespace Actors.Storage.Postgres;
 /// A mark is a session that has the silo's name and a shared advisory lock. The server ends it when the silo ends or falls silent.
 /// See src/Actors.Runtime/Cluster/README.md.
 /// </summary>
-internal sealed class PostgresSiloMarks(PostgresStorageOptions options, string place) : ISiloMarks, IAsyncDisposable
+internal sealed class PostgresSiloMarks(PostgresStorageOptions options, string place, Func<bool> isAwaited)
+    : ISiloMarks, IAsyncDisposable
 {
     private const int High = 0x41637472; // "Actr"
     private const int Low = 0x53696C6F; // "Silo"
@@ -35,6 +37,8 @@ internal sealed class PostgresSiloMarks(PostgresStorageOptions options, string p
 
     public async Task<IReadOnlyList<string>> KeepAsync(string name, TimeSpan silenceMax, CancellationToken cancellationToken)
     {
+        // The database may still need its migration, which would take this mark for that of an earlier release.
+        if (isAwaited()) throw new ActorsSetupException($"{place} is not open yet.") { IsTransient = true };
         try
         {
             if (_session is not null)

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Actors.Hosting;
-using Actors.Storage.Postgres.Backups;
+using Actors.Upgrades;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
@@ -31,7 +31,7 @@ internal sealed class PostgresSources : IAsyncDisposable
     {
         options.Check();
         // No timeout in the driver; see CommitConnection.
-        var forCommits = $"{CommitGate.Declare}; set lock_timeout = {Milliseconds(options.LockTimeout)}; {GatedMark.Take}";
+        var forCommits = $"{EarlierSilos.PassTrigger}; set lock_timeout = {Milliseconds(options.LockTimeout)}";
         Commits = Build(options, options.Lanes, TimeSpan.Zero, forCommits, CommitsName);
         Moves = Build(options, MoveConnectionsMax, TimeSpan.Zero, forCommits, CommitsName);
         Reads = Build(options, options.ReadConnectionsMax, options.CommandTimeout, "");

@@ -41,9 +41,11 @@ internal static class SqliteSchema
         """,
         "alter table event add column by text not null default ''",
         SqliteUpgrade.Step,
+        // Only the number changes, so that 0.7.0 refuses the file.
+        "select 1",
     ];
 
-    // Not a step: earlier builds can use a file that has this, so its number stays.
+    // Not a step: files of one number exist with and without it.
     private static readonly string AddStarts =
         $"""
         alter table record add column start integer not null default 0;
@@ -73,7 +75,7 @@ internal static class SqliteSchema
         return Meta(session, "id")!;
     });
 
-    /// <summary>Not a step, so that earlier builds can still use the file. It rewrites no row.</summary>
+    /// <summary>Not a step: files of one number exist with and without the column. It rewrites no row.</summary>
     internal static void AddEventMetadata(SqliteSession session)
     {
         if (session.Scalar("select 1 from pragma_table_info('event') where name = 'metadata'") is not null) return;

@@ -5,10 +5,7 @@ namespace Actors.Storage;
 
 /// <summary>A step of a database's schema. The schema's number is that of the last step that was run.</summary>
 /// <param name="Sql">The statements.</param>
-/// <param name="OnlyIf">
-/// A query that returns a row if the step is needed; null if it always is. A database that does not need it keeps its number, so that the
-/// previous release can still use it.
-/// </param>
+/// <param name="OnlyIf">A query that returns a row if the step is needed; null if it always is.</param>
 internal sealed record SchemaStep(string Sql, string? OnlyIf = null)
 {
     public static implicit operator SchemaStep(string sql) => new(sql);

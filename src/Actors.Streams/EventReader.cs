@@ -63,7 +63,7 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
         return !isBuiltIn && !Names.Any(name => EventTypes.Exists(wanted, name));
     }
 
-    /// <summary>0.2.0 has stored it, its envelope has expired, or a wrapper has added it. No build can bring its type back.</summary>
+    /// <summary>0.2.0 has stored it, or its envelope has expired. No build can bring its type back.</summary>
     private object? ReadPublished(Type[] relatives)
     {
         if (relatives is [var only]) return ReadOrSkip(only);

@@ -10,10 +10,10 @@ namespace Actors.Faults;
 /// Callers of every pillar who never repeat a request. Whatever is not the answer that they hoped for is a failure, and kept with
 /// its status and body.
 /// </summary>
-internal sealed class PillarLoad(HttpClient http, TimeSpan? pause = null) : IDisposable
+internal sealed class PillarLoad(HttpClient http) : IDisposable
 {
     private const int Counters = 12;
-    private static readonly TimeSpan DefaultPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentQueue<string> _failures = [];
     private readonly ConcurrentDictionary<string, long> _lastSeen = [];
@@ -221,7 +221,7 @@ internal sealed class PillarLoad(HttpClient http, TimeSpan? pause = null) : IDis
         for (var round = 0; !_over.IsCancellationRequested; round++)
         {
             await once(round);
-            await Task.Delay(pause ?? DefaultPause, Cancel);
+            await Task.Delay(Pause, Cancel);
         }
     }
 

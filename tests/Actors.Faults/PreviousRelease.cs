@@ -10,14 +10,9 @@ internal sealed record PreviousRelease(string Commit, string ReportedVersion)
 {
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    internal static PreviousRelease Last { get; } = new("f242c16fcbe0b4c0189f6946e597b6562c93d7a4", "0.6.0");
-
-    /// <summary>Its silos must not run beside this build, and know no timers or moved slots. Its front ends must still work.</summary>
-    internal static PreviousRelease Release020 { get; } = new("d474ea3c344224bd43d2e6a4705cb2087e95579e", "0.1.0");
+    internal static PreviousRelease Last { get; } = new("733471287132b7619c5a685424eec270e9c6d198", "0.7.0");
 
     internal string SiloFolder => Path.Combine(Repository.Root, "artifacts", "other-builds", Commit);
-
-    internal string WebFolder => Path.Combine(SiloFolder, "web");
 
     internal async Task BuildAsync()
     {

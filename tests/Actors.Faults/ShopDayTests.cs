@@ -48,32 +48,6 @@ public sealed class ShopDayTests
         await day.CheckAsync();
     }
 
-    [Fact]
-    [Seconds(65)]
-    public async Task Release_0_2_0_drops_no_timer()
-    {
-        await PreviousRelease.Release020.BuildAsync();
-        await using var node = await NodeProcess.StartSiloAsync(null, Cancel);
-        const string stock = "/v1/entities/stock/apple";
-        await node.Http.OkAsync(HttpMethod.Post, $"{stock}/commands/restock", new { quantity = 5 });
-        await node.Http.OkAsync(HttpMethod.Post, $"{stock}/commands/hold", new { orderId = "o-1", quantity = 2, minutes = 60 });
-
-        await RestartAsync(node, PreviousRelease.Release020.SiloFolder);
-        var (status, _) = await node.Http.SendAsync(HttpMethod.Post, $"{stock}/commands/restock", new { quantity = 1 });
-        await RestartAsync(node, build: null);
-
-        Assert.InRange((int)status, 500, 504);
-        Assert.Equal(1, (await node.Http.OkAsync(HttpMethod.Get, $"{stock}/timers")).GetProperty("items").GetArrayLength());
-        Assert.Equal(3, (await node.Http.OkAsync(HttpMethod.Get, stock)).GetProperty("state").Number("available"));
-    }
-
-    private static async Task RestartAsync(NodeProcess node, string? build)
-    {
-        await node.StopAsync(Cancel);
-        node.OtherBuild = build;
-        await node.StartAsync(Cancel);
-    }
-
     private static Task KillAsync(NodeProcess node)
     {
         node.Kill();

@@ -19,7 +19,6 @@ public sealed record ClusterDescription(
     [property: Id(0)] string ClusterId,
     [property: Id(1)] ImmutableArray<SiloDescription> Silos)
 {
-    // A silo of an earlier release does not send it.
     [Id(2)]
     private readonly ImmutableArray<LostSilo> _lostSilos;
 

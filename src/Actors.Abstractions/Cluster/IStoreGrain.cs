@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Actors.Cluster;
 
-/// <summary>Describes the store, and changes its databases. Silos of release 0.2.0 do not have this grain.</summary>
+/// <summary>Describes the store, and changes its databases.</summary>
 [Alias("Actors.Cluster.IStoreGrain")]
 internal interface IStoreGrain : IGrainWithStringKey
 {
@@ -71,7 +71,7 @@ internal sealed record StoreDescription
     [Id(8)]
     public bool IsPaused { get; init; }
 
-    /// <summary>Null if the silo is of release 0.5.0 or earlier.</summary>
+    /// <summary>How the store and its silos are configured.</summary>
     [Id(9)]
     public SetupDescription? Setup { get; init; }
 }
@@ -92,7 +92,7 @@ internal sealed record DatabaseDescription([property: Id(0)] string Id, [propert
     [Id(6)]
     public int LockSlotCount { get; init; }
 
-    /// <summary>Null if it could not be measured, or the silo is of release 0.3.0.</summary>
+    /// <summary>Null if it could not be measured.</summary>
     [Id(7)]
     public UsageDescription? Usage { get; init; }
 }

@@ -132,11 +132,5 @@ internal static class DurableCommand
     /// <summary>The call that makes an entity's refusal of an event's command final.</summary>
     /// <param name="refused">The call that was refused.</param>
     /// <param name="refusal">Its refusal.</param>
-    internal static CommandCall ForHandledRefusal(CommandCall refused, Refusal refusal) => refused with
-    {
-        HandledRefusal = refusal,
-
-        // A silo of an earlier release takes this for a repeat. No entity has this version, so it executes nothing either.
-        IfVersion = long.MaxValue,
-    };
+    internal static CommandCall ForHandledRefusal(CommandCall refused, Refusal refusal) => refused with { HandledRefusal = refusal };
 }

@@ -100,8 +100,8 @@ public sealed record CommandCall
     public ImmutableArray<string> FormerRequestIds { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>
-    /// Whether the caller knows <see cref="ActorsErrorCode.HandlerFailed"/>. Those of earlier releases would take it for a final refusal,
-    /// so they get the handler's exception.
+    /// Whether the caller knows <see cref="ActorsErrorCode.HandlerFailed"/>. One that calls the grain directly would take it for a
+    /// final refusal, so it gets the handler's exception.
     /// </summary>
     [Id(14)]
     internal bool KnowsHandlerFailures { get; init; }
@@ -118,7 +118,7 @@ public sealed record CommandCall
 
     /// <summary>
     /// The next commands of a batch for the same entity. It may execute the first few after this one, and reports that in
-    /// <see cref="CommandReply.Done.Following"/>. Earlier releases ignore them.
+    /// <see cref="CommandReply.Done.Following"/>.
     /// </summary>
     [Id(17)]
     internal CommandCall[]? Following { get; init; }

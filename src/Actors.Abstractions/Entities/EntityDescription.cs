@@ -42,7 +42,7 @@ public sealed record EntityDescription
     /// <summary>The entity's timers, the next one first. A summary has none.</summary>
     public ImmutableArray<TimerDescription> Timers
     {
-        // A silo of an earlier release sends none.
+        // A default array cannot be enumerated.
         get => _timers.IsDefault ? [] : _timers;
         init => _timers = value;
     }

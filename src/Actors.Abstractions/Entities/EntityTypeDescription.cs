@@ -15,7 +15,7 @@ public sealed record EntityTypeDescription(
     [Id(3)]
     public ImmutableArray<EntityIndexDescription> Indexes
     {
-        // A silo of 0.2.0 does not send them.
+        // A default array cannot be enumerated.
         get => field.IsDefault ? [] : field;
         init;
     }

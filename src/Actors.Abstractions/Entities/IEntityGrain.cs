@@ -12,7 +12,7 @@ public interface IEntityGrain : IRecordGrain, ICommandGrain
     Task<EntityReply> DescribeAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>An entity that can be observed. Silos of release 0.4.0 do not have this interface.</summary>
+/// <summary>An entity that can be observed.</summary>
 [Alias("Actors.Entities.IObservedEntityGrain")]
 internal interface IObservedEntityGrain : IGrainWithStringKey
 {

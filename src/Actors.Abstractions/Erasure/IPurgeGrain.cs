@@ -4,17 +4,13 @@ using Actors.Sagas;
 
 namespace Actors.Erasure;
 
-/// <summary>Carries out one purge. Its key is a hash of the request and its id. Silos of release 0.2.0 do not have this grain.</summary>
+/// <summary>Carries out one purge. Its key is a hash of the request and its id.</summary>
 [Alias("Actors.Erasure.IPurgeGrain")]
 internal interface IPurgeGrain : IRecordGrain
 {
     /// <summary>Begins the purge unless it has begun, and waits a moment for its end.</summary>
     [Alias("Purge")]
     Task<PurgeReply> PurgeAsync(PurgeRequest request, CancellationToken cancellationToken);
-
-    /// <summary>The same for a request with a tag, which a silo of 0.5.0 would drop. It lacks this method.</summary>
-    [Alias("StopAndPurge")]
-    Task<PurgeReply> StopAndPurgeAsync(PurgeRequest request, CancellationToken cancellationToken);
 }
 
 /// <summary>What to purge: one record, the sagas of a filter, or all that has a tag.</summary>

@@ -3,10 +3,6 @@ using Actors.Sagas;
 namespace Actors.Exceptions;
 
 /// <summary>An exception of Actors on its way to another process. Each type of exception fills only the members that it has.</summary>
-/// <remarks>
-/// The members 0 to 5 are those of Orleans' own format. So a process of 0.6.0 that lists "Actors" among its supported namespaces still
-/// reads the type and the message.
-/// </remarks>
 [GenerateSerializer, Alias("Actors.Exceptions.ExceptionSurrogate")]
 internal struct ExceptionSurrogate
 {

@@ -62,7 +62,7 @@ public sealed record FeedEvent
         init => OwnContext = value is { Count: > 0 } ? value : null;
     }
 
-    /// <summary>Null if it is empty, as in the events that a silo of an earlier release sends.</summary>
+    /// <summary>Null if it is empty.</summary>
     [Id(11)]
     internal ActorsContext? OwnContext { get; init; }
 

@@ -54,7 +54,7 @@ public sealed record ReadFeed
     internal bool PassesLostEvents { get; init; }
 
     /// <summary>
-    /// The cursor at which reading ends; null for none. Such a read passes lost events too. A silo of release 0.3.0 does neither.
+    /// The cursor at which reading ends; null for none. Such a read passes lost events too.
     /// </summary>
     [Id(8)]
     internal string? Until { get; init; }
@@ -82,7 +82,7 @@ public sealed record FeedBatch(
     [Id(4)]
     internal bool IsLast { get; init; }
 
-    /// <summary>The time by the database's clock, if the request has asked for it. A silo of release 0.4.0 names none.</summary>
+    /// <summary>The time by the database's clock, if the request has asked for it.</summary>
     [Id(5)]
     internal DateTimeOffset? Now { get; init; }
 }

@@ -1,7 +1,7 @@
 namespace Actors.Outboxes;
 
 /// <summary>
-/// Connects operators with the outboxes in applications' own databases. There is one, with the key "0". Silos of release 0.5.0 lack it.
+/// Connects operators with the outboxes in applications' own databases. There is one, with the key "0".
 /// </summary>
 [Alias("Actors.Outboxes.IOutboxGrain")]
 internal interface IOutboxGrain : IGrainWithStringKey

@@ -83,7 +83,7 @@ public sealed record ClusterOverview
     /// <summary>The subscriptions that need attention, by name. At most 100.</summary>
     public ImmutableArray<SubscriptionProblem> SubscriptionProblems
     {
-        // A silo of an earlier release sends none.
+        // A default array cannot be enumerated.
         get => _subscriptionProblems.IsDefault ? [] : _subscriptionProblems;
         init => _subscriptionProblems = value;
     }

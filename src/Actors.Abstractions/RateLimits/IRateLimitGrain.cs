@@ -1,6 +1,6 @@
 namespace Actors.RateLimits;
 
-/// <summary>One shard of the buckets of all rate limits. Its key is its number. Silos of release 0.2.0 do not have this grain.</summary>
+/// <summary>One shard of the buckets of all rate limits. Its key is its number.</summary>
 [Alias("Actors.RateLimits.IRateLimitGrain")]
 internal interface IRateLimitGrain : IGrainWithStringKey
 {
@@ -14,7 +14,7 @@ internal interface IRateLimitGrain : IGrainWithStringKey
 /// <param name="Interval">The nanoseconds in which the bucket regains one permit.</param>
 /// <param name="Limit">The permits of a full bucket.</param>
 /// <param name="Permits">How many to take. 0 only asks whether one is left.</param>
-/// <param name="Name">The limit's name. Null from clients of 0.4.0 and before.</param>
+/// <param name="Name">The limit's name.</param>
 [GenerateSerializer, Immutable, Alias("Actors.RateLimits.PermitRequest")]
 internal readonly record struct PermitRequest(
     [property: Id(0)] ulong Bucket,

@@ -1,6 +1,6 @@
 namespace Actors.Records;
 
-/// <summary>A schedule or a subscription. Silos of release 0.3.0 do not have this interface.</summary>
+/// <summary>A schedule or a subscription.</summary>
 [Alias("Actors.Records.IVersionedGrain")]
 internal interface IVersionedGrain : IGrainWithStringKey
 {

@@ -10,14 +10,6 @@ internal interface IScheduleGrain : IRecordGrain
     [Alias("Put")]
     Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
 
-    /// <summary>The same. Clients of 0.4.0 and 0.5.0 call it for a schedule with a dialect, a start or an end.</summary>
-    [Alias("PutExtended")]
-    Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
-
-    /// <summary>The same, for a context, tags, a job or catching up, which a silo of 0.5.0 would drop. It lacks this method.</summary>
-    [Alias("PutWithContext")]
-    Task<ScheduleReply> PutWithContextAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken);
-
     [Alias("Describe")]
     Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken);
 

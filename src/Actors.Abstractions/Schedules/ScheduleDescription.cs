@@ -34,7 +34,7 @@ public sealed record ScheduleDescription
     [Id(6)]
     public required long Version { get; init; }
 
-    /// <summary>The times in plain words, such as "At 02:00 every day (Europe/Berlin)". Null from a silo of release 0.3.0.</summary>
+    /// <summary>The times in plain words, such as "At 02:00 every day (Europe/Berlin)".</summary>
     [Id(7)]
     public string? Meaning { get; init; }
 

@@ -24,7 +24,7 @@ public sealed record PublishEvents([property: Id(0)] string RequestId, [property
 [GenerateSerializer, Immutable, Alias("Actors.Streams.PublishedEvent")]
 public sealed record PublishedEvent([property: Id(0)] string Type, [property: Id(1)] string Data)
 {
-    /// <summary>The id of the event, which says whether it has an <see cref="Envelope"/>. 0.2.0 sends none.</summary>
+    /// <summary>The id of the event, which says whether it has an <see cref="Envelope"/>.</summary>
     [Id(2)]
     internal Guid? Id { get; init; }
 

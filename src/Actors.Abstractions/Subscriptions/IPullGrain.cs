@@ -28,15 +28,15 @@ public interface IPullGrain : IGrainWithStringKey
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.OfferEvent")]
 public sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id(1)] TimeSpan Timeout)
 {
-    /// <summary>The configuration by which the event was read. A silo of release 0.2.0 names none.</summary>
+    /// <summary>The configuration by which the event was read.</summary>
     [Id(2)]
     internal SubscriptionConfiguration? Configuration { get; init; }
 
-    /// <summary>The same in all calls that wait for one outcome. Empty from a silo of release 0.2.0.</summary>
+    /// <summary>The same in all calls that wait for one outcome.</summary>
     [Id(3)]
     internal Guid Delivery { get; init; }
 
-    /// <summary>The epoch of the subscription in which the event was read. A silo before release 0.4.0 names none.</summary>
+    /// <summary>The epoch of the subscription in which the event was read.</summary>
     [Id(4)]
     internal long? Epoch { get; init; }
 }

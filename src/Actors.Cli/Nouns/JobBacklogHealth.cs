@@ -19,7 +19,6 @@ internal static class JobBacklogHealth
         }
         catch (ApiException fault)
         {
-            // A server of the previous release cannot answer, which is no problem during an upgrade.
             if (overview["jobNames"] is not JsonArray { Count: > 0 }) return [];
             return [new Finding(Alert: null, $"The backlogs of jobs were not checked. {fault.Message}", Advice: null) { IsWarning = true }];
         }

@@ -14,7 +14,6 @@ internal static class SagaHealth
     {
         var stuck = overview["sagaProblems"]!.AsArray().OfType<JsonNode>().Where(sagas => $"{sagas["status"]}" == "stuck");
 
-        // A server of an earlier release names none.
         var stranded = overview["strandedSagas"]?.AsArray().OfType<JsonNode>() ?? [];
         return
         [

@@ -45,8 +45,7 @@ internal static class GiveUpCommand
         var (slots, locks) = ($"{loss["slots"]}", $"{loss["lockSlots"]}");
         yield return $"Lost: the events in {string.Join(", ", databases)}. A reader that has not passed them gets 410 cursor-expired.";
         yield return loss["subscriptions"]!.AsArray() is { Count: > 0 } behind
-            ? $"These subscriptions have not passed them, and go on without them: {string.Join(", ", behind)}. "
-                + "A .NET subscriber of release 0.3.0 needs an upgrade for that, and then a retry."
+            ? $"These subscriptions have not passed them, and go on without them: {string.Join(", ", behind)}."
             : "No subscription is behind the last of those events that the other databases know of.";
         yield return slots.Length > 0
             ? $"The slots {slots} return to their source. Lost: any write to them since {loss["slotsGivenAt"]}, with its events."

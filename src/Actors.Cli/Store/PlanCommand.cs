@@ -61,14 +61,7 @@ internal sealed class PlanCommand(GlobalOptions global, string action, string lo
 
         if (moves.Count == 0) return End("Nothing needs to move.");
 
-        var seals = planned["seals"]!.GetValue<bool>();
-        if (parsed.GetValue(_dryRun))
-        {
-            if (seals) Messages.Write("This first plan would seal the store permanently: release 0.2.0 could no longer use it.");
-            return End("Dry run: nothing was changed.");
-        }
-
-        if (seals) Messages.Write("This first plan seals the store: release 0.2.0 can no longer use it.");
+        if (parsed.GetValue(_dryRun)) return End("Dry run: nothing was changed.");
         if (parsed.GetValue(_noWait)) return End("The plan has started. 'actors store show' has its progress.");
 
         Messages.Write("The plan has started. It continues if you interrupt this command. To stop it, run 'actors store cancel'.");

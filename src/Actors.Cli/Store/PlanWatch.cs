@@ -18,20 +18,18 @@ internal sealed class PlanWatch(string action, string database, IReadOnlyList<Js
     private int _readingsWithoutPlan;
 
     /// <summary>Returns the exit code.</summary>
-    /// <param name="read">Reads the state of the store; null if the server is of an earlier release.</param>
+    /// <param name="read">Reads the state of the store.</param>
     /// <param name="cancellationToken">Ends the wait, and not the plan.</param>
-    internal async Task<int> FollowAsync(Func<Task<JsonNode?>> read, CancellationToken cancellationToken)
+    internal async Task<int> FollowAsync(Func<Task<JsonNode>> read, CancellationToken cancellationToken)
     {
         var answeredAt = time.GetTimestamp();
         while (true)
         {
             try
             {
-                if (await read().ConfigureAwait(false) is { } store)
-                {
-                    answeredAt = time.GetTimestamp();
-                    if (Observe(store) is { } exitCode) return exitCode;
-                }
+                var store = await read().ConfigureAwait(false);
+                answeredAt = time.GetTimestamp();
+                if (Observe(store) is { } exitCode) return exitCode;
             }
             catch (ApiException fault) when (fault.Retryable)
             {

@@ -4,8 +4,7 @@ using static Actors.Cli.Store.StoreHealth;
 namespace Actors.Cli.Store;
 
 /// <summary>
-/// Says what a server lacks for production. These are warnings, because it may be for development. Silos and front ends of release 0.5.0
-/// do not report their setup, so only a reported lack counts.
+/// Says what a server lacks for production. These are warnings, because it may be for development.
 /// </summary>
 internal static class ProductionChecks
 {
@@ -23,20 +22,13 @@ internal static class ProductionChecks
         if (ExamineCluster(setup, silos.Count) is { } cluster) yield return cluster;
         if (IsInMemory(setup)) yield break;
 
-        // A custom driver records no id, so its silo would not start with the setting.
         if (IsSqliteOrPostgres(store) && ExamineExpectedId(silos, databases) is { } expectedId) yield return expectedId;
         if (ExamineSecretKeys(silos) is { } keys) yield return keys;
         foreach (var standby in databases.Select(ExamineStandby).OfType<Finding>()) yield return standby;
     }
 
     /// <summary>Whether the store is known to record its id and its backups.</summary>
-    internal static bool IsSqliteOrPostgres(JsonNode store)
-    {
-        if (store["setup"] is { } setup) return $"{setup["storage"]}" is "sqlite" or "postgres";
-
-        // Release 0.5.0 does not name its storage, but measures only these two.
-        return store["databases"]!.AsArray().Any(database => database!["sizes"] is not null);
-    }
+    internal static bool IsSqliteOrPostgres(JsonNode store) => $"{store["setup"]?["storage"]}" is "sqlite" or "postgres";
 
     private static bool IsInMemory(JsonNode setup) => $"{setup["storage"]}" == "memory";
 

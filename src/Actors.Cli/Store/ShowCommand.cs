@@ -13,12 +13,6 @@ internal static class ShowCommand
         show.SetAction(async (parsed, cancellationToken) =>
         {
             var store = await StoreHealth.ReadAsync(global.Client(parsed), cancellationToken).ConfigureAwait(false);
-            if (store is null)
-            {
-                Messages.Write("The server does not report the state of its store. Upgrade it: release 0.2.0 and earlier cannot.");
-                return ExitCodes.NotFound;
-            }
-
             new Printer(global.Json(parsed)).Write(global.Json(parsed) ? store : ForPeople(store));
             if (global.Json(parsed)) return ExitCodes.Done;
             foreach (var finding in StoreHealth.Examine(store).Where(finding => finding.Advice is not null))

@@ -10,18 +10,10 @@ internal static class StoreHealth
     // A daily backup, and time to finish it. The alert ActorsBackupOld and the console use the same age.
     private static readonly TimeSpan BackupAgeMax = TimeSpan.FromHours(26);
 
-    /// <summary>Returns null if the server is of a release without this route.</summary>
-    internal static async Task<JsonNode?> ReadAsync(ApiClient api, CancellationToken cancellationToken)
+    internal static async Task<JsonNode> ReadAsync(ApiClient api, CancellationToken cancellationToken)
     {
-        try
-        {
-            var answer = await api.SendAsync(new ApiRequest(HttpMethod.Get, "/store"), cancellationToken).ConfigureAwait(false);
-            return answer.With("databases");
-        }
-        catch (ApiException refusal) when (refusal.Code == "not-found")
-        {
-            return null;
-        }
+        var answer = await api.SendAsync(new ApiRequest(HttpMethod.Get, "/store"), cancellationToken).ConfigureAwait(false);
+        return answer.With("databases");
     }
 
     internal static IEnumerable<Finding> Examine(JsonNode store)

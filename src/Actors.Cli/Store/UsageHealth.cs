@@ -4,7 +4,7 @@ using static Actors.Cli.Store.StoreHealth;
 
 namespace Actors.Cli.Store;
 
-/// <summary>Says what the sizes, the disk and the transactions of a database mean. A server of an earlier release reports none.</summary>
+/// <summary>Says what the sizes, the disk and the transactions of a database mean.</summary>
 internal static class UsageHealth
 {
     internal static readonly string[] Tables = ["records", "receipts", "events"];

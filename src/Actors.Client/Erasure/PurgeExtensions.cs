@@ -121,10 +121,6 @@ public static class PurgeExtensions
             if (reply.Result is { } result) return result;
         }
 
-        Task<PurgeReply> CallAsync(CancellationToken attempt)
-        {
-            var purge = calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key);
-            return request.Tag is null ? purge.PurgeAsync(request, attempt) : purge.StopAndPurgeAsync(request, attempt);
-        }
+        Task<PurgeReply> CallAsync(CancellationToken attempt) => calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key).PurgeAsync(request, attempt);
     }
 }

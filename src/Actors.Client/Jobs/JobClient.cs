@@ -95,8 +95,8 @@ public sealed class JobClient
     /// <param name="reason">Why, in at most 500 characters. A repeat keeps the reason of the first pause.</param>
     /// <param name="cancellationToken">Stops waiting. The jobs may still be paused.</param>
     /// <exception cref="ActorsException">
-    /// No silo has the class, and no job has the name (<see cref="ActorsErrorCode.UnknownSagaDefinition"/>), a silo of an earlier release
-    /// would ignore the pause (<see cref="ActorsErrorCode.SagaActionConflict"/>), the arguments are invalid, or the call failed.
+    /// No silo has the class, and no job has the name (<see cref="ActorsErrorCode.UnknownSagaDefinition"/>), the arguments are invalid,
+    /// or the call failed.
     /// </exception>
     public Task PauseAsync(string name, string? reason = null, CancellationToken cancellationToken = default)
         => Pauses.PauseAsync(name, reason, cancellationToken);
@@ -123,9 +123,7 @@ public sealed class JobClient
             .ConfigureAwait(false);
         var job = handle.Describe(done.Saga);
 
-        // A silo of 0.6.0 does not compare the contexts.
-        var hasOtherContext = done.HasOtherContext ?? !job.Context.Equals(ActorsContext.Current);
-        if (done.Created || FindDifference(job, at, hasOtherContext) is not { } difference) return (handle, job, done.Created);
+        if (done.Created || FindDifference(job, at, done.HasOtherContext is true) is not { } difference) return (handle, job, done.Created);
         var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id, or a key.";
         throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
     }

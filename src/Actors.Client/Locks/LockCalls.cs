@@ -33,7 +33,7 @@ internal sealed class LockCalls(GrainCalls calls, TimeProvider time)
                     unanswered |= waiting.Position == 0;
                     break;
                 case LockReply.Refused refused:
-                    throw new ActorsException(HoldRefusals.Read(refused.Refusal)) { AttemptUnanswered = unanswered };
+                    throw new ActorsException(refused.Refusal) { AttemptUnanswered = unanswered };
             }
         }
     }
@@ -127,7 +127,7 @@ internal sealed class LockCalls(GrainCalls calls, TimeProvider time)
     }
 
     private static LockReply Accept(LockReply reply)
-        => reply is LockReply.Refused refused ? throw new ActorsException(HoldRefusals.Read(refused.Refusal)) : reply;
+        => reply is LockReply.Refused refused ? throw new ActorsException(refused.Refusal) : reply;
 
     private ILockGrain Grain(string name) => LockRules.ValidateName(name) is { } refusal
         ? throw new ActorsException(refusal)

@@ -38,10 +38,7 @@ public sealed class ScheduleClient
     {
         ArgumentNullException.ThrowIfNull(request);
         var index = _calls.Grain<IScheduleIndexGrain>(GrainTypes.ScheduleIndex, "0");
-        var page = await _calls.ListAsync(attempt => index.ListAsync(request, attempt), cancellationToken).ConfigureAwait(false);
-
-        // A silo of 0.5.0 ignores the tag.
-        return request.Tag is { } tag ? page with { Items = page.Items.RemoveAll(found => !found.Schedule.Tags.Contains(tag)) } : page;
+        return await _calls.ListAsync(attempt => index.ListAsync(request, attempt), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Pauses or resumes a schedule, or runs it now.</summary>
@@ -69,9 +66,7 @@ public sealed class ScheduleClient
         var grain = Grain(name);
         return Accept(await _calls.InvokeAsync(SendAsync, repeatable: true, cancellationToken).ConfigureAwait(false));
 
-        Task<ScheduleReply> SendAsync(CancellationToken attempt) => ScheduleRules.IsNewerThanFifthRelease(schedule, ActorsContext.Current)
-            ? grain.PutWithContextAsync(schedule, ifVersion, attempt)
-            : grain.PutAsync(schedule, ifVersion, attempt);
+        Task<ScheduleReply> SendAsync(CancellationToken attempt) => grain.PutAsync(schedule, ifVersion, attempt);
     }
 
     private static ScheduleReply.Done Accept(ScheduleReply reply)

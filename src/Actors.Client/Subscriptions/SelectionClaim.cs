@@ -39,7 +39,7 @@ internal sealed partial class SelectionClaim(
         if (lacksEvents) await opener.OpenAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Restores this build's events, if a subscriber of release 0.2.0 has replaced them with fewer.</summary>
+    /// <summary>Restores this build's events, if a build with fewer has claimed the subscription before this one joined.</summary>
     internal async Task RenewAsync(CancellationToken cancellationToken)
     {
         if (await FindAsync(cancellationToken).ConfigureAwait(false) is not { Configuration: { } current } found) return;

@@ -10,7 +10,7 @@ namespace Actors.Cluster;
 /// <param name="Plan">The plan to add or drain a database; null if there is none, also when it is complete.</param>
 /// <param name="Fault">Names the slots that have two owners or none, and so cannot be used; null if there are none.</param>
 /// <param name="Paused">Whether nothing acts by itself until the store is resumed. The hold lasts that long, whatever its estimate.</param>
-/// <param name="Setup">How the store and its silos are configured; null if the silo is of release 0.5.0 or earlier.</param>
+/// <param name="Setup">How the store and its silos are configured.</param>
 internal sealed record StoreBody(
     IReadOnlyList<DatabaseBody> Databases,
     long Epoch,
@@ -125,7 +125,7 @@ internal sealed record StoreChangeBody(MovedLocks? Locks = null, double? PauseMa
 /// <summary>What a plan moves.</summary>
 /// <param name="Moves">One for each pair of databases. Empty if nothing is left to move.</param>
 /// <param name="LockSlotsLeft">The number of slots whose locks a drain leaves in the database. It cannot be removed with them.</param>
-/// <param name="Seals">Whether this is the first plan of the store, after which release 0.2.0 cannot use it.</param>
+/// <param name="Seals">Whether this is the first plan of the store.</param>
 internal sealed record PlannedBody(IReadOnlyList<PlannedMoveBody> Moves, int LockSlotsLeft, bool Seals)
 {
     internal static PlannedBody From(PlanPreview plan) => new([.. plan.Moves.Select(PlannedMoveBody.Of)], plan.LockSlotsLeft, plan.Seals);

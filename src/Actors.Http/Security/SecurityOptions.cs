@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Actors.Hosting;
@@ -34,7 +33,7 @@ public sealed class SecurityOptions
     internal string ReadOwnerToken() => File.ReadAllText(OwnerTokenFile!).Trim();
 }
 
-internal sealed class SecurityOptionsValidator(IConfiguration configuration, SettingsWarnings warnings) : IValidateOptions<SecurityOptions>
+internal sealed class SecurityOptionsValidator(IConfiguration configuration) : IValidateOptions<SecurityOptions>
 {
     private const string Create = "Create one with 'openssl rand -hex 32 > owner.token'.";
 
@@ -54,7 +53,6 @@ internal sealed class SecurityOptionsValidator(IConfiguration configuration, Set
         }
 
         CheckGrants(check, "Certificates", options.Certificates.Grants);
-        WarnOfGoingBack(options);
         var all = new ValidateOptionsResultBuilder();
         all.AddResult(check.Result());
         if (!options.IsOn)
@@ -63,21 +61,6 @@ internal sealed class SecurityOptionsValidator(IConfiguration configuration, Set
         }
 
         return all.Build();
-    }
-
-    /// <summary>Release 0.2.0 drops an issuer whose duration it cannot read, and checks no caller if it is left with nothing.</summary>
-    private void WarnOfGoingBack(SecurityOptions options)
-    {
-        if (options.OwnerTokenFile is not null || options.Certificates.AuthoritiesFile is not null || options.Issuers.Count == 0) return;
-        var lifetimes = configuration.GetSection("Actors:Security:Issuers").GetChildren()
-            .Select(issuer => issuer.GetSection(nameof(IssuerOptions.LifetimeMax)))
-            .ToList();
-        if (lifetimes.Count == 0 || lifetimes.Exists(IsReadByEveryRelease)) return;
-        warnings.Log($"{lifetimes[0].Path} is '{lifetimes[0].Value}'. Release 0.2.0 cannot read that, and would turn authentication off. "
-            + $"Write it as '{options.Issuers[0].LifetimeMax}' if you may go back to that release.");
-
-        static bool IsReadByEveryRelease(IConfigurationSection lifetime)
-            => lifetime.Value is null || TimeSpan.TryParse(lifetime.Value, CultureInfo.InvariantCulture, out _);
     }
 
     private static bool HasCertificates(string file)

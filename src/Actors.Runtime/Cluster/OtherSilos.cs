@@ -14,7 +14,7 @@ internal sealed class OtherSilos(IServiceProvider services, ILocalSiloDetails lo
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Returns the silos whose metadata has arrived, and that are not known to be dead.</summary>
-    internal List<SiloRelease> ListReleases()
+    private List<SiloRelease> ListReleases()
     {
         List<SiloRelease> silos = [];
         foreach (var member in Members().Where(member => member.Status != SiloStatus.Dead))

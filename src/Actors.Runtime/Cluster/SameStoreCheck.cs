@@ -28,7 +28,7 @@ internal sealed class SameStoreCheck(IServiceProvider services, RecordStore stor
 
         // ReleaseCheck refuses the start beside the other silos of Actors.
         var silos = await others.WaitForReleasesAsync(cancellationToken);
-        var answering = silos.Where(silo => ReleaseCheck.Allows(silo.Release)).Select(silo => silo.Address);
+        var answering = silos.Where(silo => silo.Release >= ReleaseCheck.Own).Select(silo => silo.Address);
         var calls = services.GetRequiredService<SiloCalls<IStoreIdService>>();
         var theirs = await calls.AskAsync(answering, silo => silo.GetAsync(), cancellationToken);
         if (theirs.Answers.FirstOrDefault(ids => ids is not null && ids != ours) is { } other)

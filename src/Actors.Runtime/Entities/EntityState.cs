@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Entities;
 
@@ -20,7 +21,7 @@ internal sealed record EntityState
         ReservedBytes = entity => entity.TimersAndSends.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes,
         LatestFormat = 6,
         NeedsEnvelope = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
-        Upgrade = (entity, row, _) => entity is { State: not null, Version: 0 } ? entity with { Version = row.Version } : entity,
+        Upgrade = (entity, row, _) => LegacyEntities.Upgrade(entity, row),
         FindBreach = EntityInvariants.FindBreach,
     };
 

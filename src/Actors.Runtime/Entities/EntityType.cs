@@ -64,7 +64,7 @@ internal abstract class EntityCommandReader
     /// <summary>That name, and the former ones.</summary>
     internal ImmutableArray<string> Names => Declarations.NamesOf(CommandType);
 
-    /// <summary>The name that programs written against 0.1.0 send.</summary>
+    /// <summary>The name that 0.1.0 has stored in sagas and receipts.</summary>
     internal abstract string LegacyName { get; }
 
     internal abstract Type CommandType { get; }

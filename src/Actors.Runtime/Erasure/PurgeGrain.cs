@@ -50,9 +50,6 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             ActorsErrorCode.OutcomeUnknown, "The purge was interrupted, and continues by itself. Repeat the request with the same id."));
     }
 
-    public Task<PurgeReply> StopAndPurgeAsync(PurgeRequest request, CancellationToken cancellationToken)
-        => PurgeAsync(request, cancellationToken);
-
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
         var exists = await Cell.ExecuteAsync(

@@ -51,7 +51,7 @@ internal sealed class TaggedWork(
         var reply = await silos.AskAsync(silo => silo.FindSagasAsync(tag), cancellationToken);
         if (reply.IsComplete) return [.. reply.Answers.SelectMany(sagas => sagas)];
         throw new RecordFaultException(
-            ActorsErrorCode.Unavailable, "A silo has not said which methods it runs. It is unreachable, or has an earlier release.");
+            ActorsErrorCode.Unavailable, "A silo has not said which methods it runs. It may be unreachable.");
     }
 
     internal Task<long> CountSagasAsync(CancellationToken cancellationToken) => CountAsync(Sagas, cancellationToken);

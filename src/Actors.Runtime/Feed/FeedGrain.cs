@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
+using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Feed;

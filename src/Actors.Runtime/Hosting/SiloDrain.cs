@@ -80,7 +80,7 @@ internal sealed partial class SiloDrain(
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            // A silo of 0.6.0 lacks the service, and takes work until it leaves the cluster.
+            // A silo that cannot tell takes work until it leaves the cluster.
             LogNoAnswer(exception, silo);
             return false;
         }

@@ -50,7 +50,7 @@ internal sealed partial class LockGrain
 
         // The lease may have expired, or this activation may be outdated. So the machine decides, and the store confirms it.
         var reply = await DecideAsync(command);
-        return reply is LockReply.Refused { Refusal.Code: ActorsErrorCode.LockHeld } ? null : reply;
+        return reply is LockReply.Refused { Refusal.Code: ActorsErrorCode.LockHeld or ActorsErrorCode.Recovering } ? null : reply;
     }
 
     /// <summary>Acquires the lock without waiting.</summary>
@@ -59,7 +59,7 @@ internal sealed partial class LockGrain
         // Before the decision, which starts a watch that can end a lease at once.
         var holders = Cell.Image.State?.Holders;
         var reply = await DecideInQueueAsync(command, session);
-        if (reply is LockReply.Refused { Refusal.Code: ActorsErrorCode.LockHeld })
+        if (reply is LockReply.Refused { Refusal.Code: ActorsErrorCode.LockHeld or ActorsErrorCode.Recovering })
         {
             // A running watch may have ended the leases already. So compare the holders, not the result of this call.
             await _sessions.EndEndedAsync(cancellationToken);

@@ -25,7 +25,15 @@ internal static class LockRefusals
         "There is no lease with this id. It ended long ago, or when the store was restored from a backup. "
         + "Stop the work that it protects, then acquire the lock with a new request id.");
 
-    internal static LockReply.Refused OnHold(Moment now) => new(HoldRefusals.Create(now.HoldLeft, now.IsPaused));
+    internal static LockReply.Refused OnHold(Moment now)
+    {
+        // The text is the same during the whole hold, so that callers that print each new message print it once.
+        var end = now.IsPaused ? "an operator runs 'actors store resume'" : "the leases from before have ended";
+        var refusal = new Refusal(
+            ActorsErrorCode.Recovering,
+            $"The store was restored from a backup. No lock is granted until {end}. Wait in the queue, or try again later.");
+        return new(refusal.With("retryAfterSeconds", Math.Max(1, (long)Math.Ceiling(now.HoldLeft.TotalSeconds))));
+    }
 
     internal static LockReply.Refused Void(long token, long lastToken) => new(new Refusal(
         ActorsErrorCode.StaleFencingToken,

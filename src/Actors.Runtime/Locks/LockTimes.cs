@@ -6,7 +6,7 @@ namespace Actors.Locks;
 /// <summary>The time-driven transitions of a lock. Safety depends on monotonic time only; wall clocks decide the rest.</summary>
 internal static class LockTimes
 {
-    /// <summary>The expiry of a claim's lease. Released clients need a time, and must be able to convert it to their zone.</summary>
+    /// <summary>The expiry of a claim's lease. Clients need a time, and must be able to convert it to their zone.</summary>
     internal static readonly DateTimeOffset Never = new(9999, 12, 31, 0, 0, 0, TimeSpan.Zero);
 
     private static readonly TimeSpan TimerTick = TimeSpan.FromMilliseconds(1);

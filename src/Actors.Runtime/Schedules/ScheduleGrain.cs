@@ -50,12 +50,6 @@ internal sealed partial class ScheduleGrain(
         return await ReplyAsync(outcome);
     }
 
-    public Task<ScheduleReply> PutExtendedAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
-        => PutAsync(schedule, ifVersion, cancellationToken);
-
-    public Task<ScheduleReply> PutWithContextAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
-        => PutAsync(schedule, ifVersion, cancellationToken);
-
     public Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken) => ReplyAsync(new ScheduleOutcome());
 
     public async Task<ScheduleReply> ActAsync(ActOnSchedule action, CancellationToken cancellationToken)

@@ -19,7 +19,7 @@ internal sealed class ScheduleOrphans(
     /// <summary>A deployment may stop all workers before it starts the new ones.</summary>
     internal static readonly TimeSpan Grace = TimeSpan.FromMinutes(5);
 
-    /// <summary>A silo of 0.6.0 never answers, and logs an error for each question.</summary>
+    /// <summary>A silo that does not answer would otherwise delay every description.</summary>
     private static readonly TimeSpan AskPause = TimeSpan.FromMinutes(1);
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();

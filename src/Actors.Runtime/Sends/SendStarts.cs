@@ -3,6 +3,7 @@ using Actors.Entities;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Upgrades;
 
 namespace Actors.Sends;
 
@@ -10,9 +11,6 @@ namespace Actors.Sends;
 internal static class SendStarts
 {
     private const string TagPrefix = "send:";
-
-    /// <summary>The sender and the saga can be in databases whose clocks differ.</summary>
-    private static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
     internal static StartSaga StartOf(string sender, StoredSend send)
     {
@@ -58,8 +56,6 @@ internal static class SendStarts
     internal static bool HasStarted(string sender, StoredSend send, SagaDescription saga)
     {
         if (saga.Tags.Any(tag => tag.StartsWith(TagPrefix, StringComparison.Ordinal))) return saga.Tags.Contains(TagOf(sender, send));
-
-        // 0.4.0 sends no tag. It may have delivered this send without recording that.
-        return saga.StartedBy == sender && saga.StartedAt >= send.TriedSince - ClockMargin;
+        return LegacyStarts.IsOfSend(saga, sender, send.TriedSince);
     }
 }

@@ -9,7 +9,6 @@ namespace Actors.Storage.Postgres.Backups;
 internal static class PostgresCut
 {
     private const int AttemptsMax = 40;
-    private const int UngatedAttemptsMax = 3;
     private const int WaitMinMilliseconds = 10;
 
     // The server opens the gates of a command that is frozen for this long.
@@ -21,13 +20,6 @@ internal static class PostgresCut
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    private static readonly string HasUngatedWriters =
-        $"""
-        select ({PostgresUpgrade.RunningSilos}) is not null or exists (
-            select from pg_stat_activity a where a.datname = current_database() and a.application_name = '{PostgresSources.CommitsName}'
-            and not exists (select from pg_locks l where l.pid = a.pid and {GatedMark.IsLock("l")}))
-        """;
-
     /// <summary>Begins a transaction on each of the readers, and returns the names of their snapshots.</summary>
     internal static IReadOnlyList<string> Take(IReadOnlyList<PostgresStorageOptions> databases, PostgresLinks readers)
     {
@@ -38,17 +30,16 @@ internal static class PostgresCut
         }
 
         RequirePrimaries(readers);
-        var ungatedAttempts = 0;
+        if (readers.FirstOrDefault(reader => reader.Run(EarlierSilos.HasUngatedWriters) is true) is { } ungated)
+        {
+            throw RefuseUngated(ungated);
+        }
+
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             using (var gates = PostgresLinks.Open(databases))
             {
-                if (TryTake(gates, readers, WaitOf(attempt)) is { } snapshots)
-                {
-                    // A new connection is not marked for a moment, so only several findings mean an earlier release.
-                    if (gates.FirstOrDefault(gate => gate.Run(HasUngatedWriters) is true) is not { } ungated) return snapshots;
-                    if (++ungatedAttempts == UngatedAttemptsMax) throw RefuseUngated(ungated);
-                }
+                if (TryTake(gates, readers, WaitOf(attempt)) is { } snapshots) return snapshots;
             }
 
             foreach (var reader in readers) reader.Run("rollback");
@@ -115,5 +106,5 @@ internal static class PostgresCut
     private static StoreTaskException RefuseUngated(PostgresLink database) => new(
         StoreTaskFault.Conflict,
         $"{database.Place} is used by silos of an earlier release. They cannot be paused, so the databases of the backup would not fit "
-        + "together. Stop these silos, or finish their upgrade.");
+        + "together. Stop these silos.");
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using Actors.Upgrades;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;

@@ -159,7 +159,7 @@ internal sealed class PostgresSlotHost(
         commands.AddRange(seen.Layout.Held.Except(next.Held).Locks.Runs().Select(DeleteLocks));
         commands.Add(Sql.Command(CommitGate.Close));
         commands.Add(ServerGuard.Command(seen.Pin));
-        if (seals) commands.AddRange(Seal.Commands());
+        if (seals) commands.Add(Seal.Command());
         commands.AddRange(FenceFunction.Describe(next.Held, lockOwners));
         commands.Add(PostgresSchema.SetMeta(MetaKeys.Layout, next.ToText()));
         commands.Add(PostgresSchema.SetMeta(MetaKeys.LayoutVersion, next.Version.ToString(CultureInfo.InvariantCulture)));

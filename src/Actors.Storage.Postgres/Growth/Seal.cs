@@ -1,4 +1,3 @@
-using System.Globalization;
 using Npgsql;
 
 namespace Actors.Storage.Postgres;
@@ -15,10 +14,8 @@ internal static class Seal
         do $seal$ begin
             alter table actors.receipt add column if not exists unit smallint;
             {FenceFunction.Replace}
-            {RecoveryWrites.RefuseEarlierBuilds}
         end $seal$
         """;
 
-    internal static NpgsqlBatchCommand[] Commands()
-        => [Sql.Command(Alter), PostgresSchema.SetMeta("schema", PostgresSchema.Latest.ToString(CultureInfo.InvariantCulture))];
+    internal static NpgsqlBatchCommand Command() => Sql.Command(Alter);
 }

@@ -76,10 +76,8 @@ internal sealed class ImportTarget
     /// <summary>Creates the tables of a new store, in place of the mark.</summary>
     /// <param name="importId">The id that <see cref="InspectAsync"/> finds after the commit.</param>
     /// <param name="meta">The entries of the file, which replace those of the new store.</param>
-    /// <param name="excludesEarlierBuilds">Whether to raise the number of the schema.</param>
     /// <param name="cancellationToken">Cancels the import.</param>
-    internal async Task CreateAsync(
-        string importId, IEnumerable<(string Key, string Value)> meta, bool excludesEarlierBuilds, CancellationToken cancellationToken)
+    internal async Task CreateAsync(string importId, IEnumerable<(string Key, string Value)> meta, CancellationToken cancellationToken)
     {
         await _migration.RunAsync("drop table if exists actors.meta", cancellationToken).ConfigureAwait(false);
         await PostgresSchema.StepAsync(_connection, _migration, cancellationToken).ConfigureAwait(false);
@@ -87,12 +85,6 @@ internal sealed class ImportTarget
         {
             await PostgresSchema.SetMetaAsync(_connection, key, value, cancellationToken).ConfigureAwait(false);
         }
-
-        if (!excludesEarlierBuilds) return;
-        await PostgresSchema.ExcludeEarlierBuildsAsync(_connection, cancellationToken).ConfigureAwait(false);
-
-        // An earlier release may have created the empty tables, and its function ignores the file's epoch.
-        await _migration.RunAsync(FenceFunction.Replace, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Numbers new events above the imported ones, and gives the planner its statistics.</summary>

@@ -1,4 +1,5 @@
 using Actors.Storage.Queries;
+using Actors.Upgrades;
 using Npgsql;
 
 namespace Actors.Storage.Postgres.Queries;

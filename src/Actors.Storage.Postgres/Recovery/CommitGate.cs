@@ -10,12 +10,6 @@ internal static class CommitGate
 {
     internal const long Key = 0x4163746F727347; // "ActorsG"
 
-    /// <summary>Tells the server that the commits of a session take the gate.</summary>
-    internal const string Declare = "set actors.gated = on";
-
-    /// <summary>False in the sessions of earlier builds.</summary>
-    internal const string IsDeclared = "current_setting('actors.gated', true) is not distinct from 'on'";
-
     internal static readonly string Close = $"select pg_advisory_xact_lock({Key})";
 
     /// <summary>A change of the token must do this behind the gate, for <see cref="TryEnter"/>.</summary>

@@ -14,8 +14,12 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
         "select greatest((select max(version) from actors.record), (select max(floor) from actors.slot_floor), 0)";
 
     // The epoch's row is locked, so that a recovery cannot start another hold in between.
+    // A migration gives the epoch a leading zero.
     private const string IsHoldOfEpoch =
-        $"key = '{MetaKeys.Hold}' and exists (select from actors.meta where key = '{MetaKeys.Epoch}' and value = $1::text for share)";
+        $"""
+        key = '{MetaKeys.Hold}'
+            and exists (select from actors.meta where key = '{MetaKeys.Epoch}' and ltrim(value, '0') = $1::text for share)
+        """;
 
     private const string EndHold = $"delete from actors.meta where {IsHoldOfEpoch} and strpos(value, '{DatabaseEpoch.PauseMark}') = 0";
     private const string Resume = $"update actors.meta set value = split_part(value, '{DatabaseEpoch.PauseMark}', 1) where {IsHoldOfEpoch}";

@@ -28,18 +28,6 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
         on conflict (key) do update set value = excluded.value
         """;
 
-    internal const string RefuseEarlierBuilds =
-        $"""
-        create or replace function actors.refuse_earlier_build() returns trigger language plpgsql as $function$
-        begin
-            raise exception 'This store was restored or moved, and this release of Actors would misuse it. Upgrade the silo.';
-        end
-        $function$;
-        create or replace trigger refuse_earlier_build before insert or update on actors.record for each statement
-            when (current_setting('application_name') = '{PostgresSources.CommitsName}' and not ({CommitGate.IsDeclared}))
-            execute function actors.refuse_earlier_build();
-        """;
-
     internal Task<bool> RecoverAsync(
         NpgsqlConnection connection, StoredFacts facts, ServerStamp stamp, DatabaseEpoch next, CancellationToken cancellationToken)
     {
@@ -162,10 +150,7 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
     {
         await SetStampAsync(connection, stamp, cancellationToken).ConfigureAwait(false);
         await Sql.ScalarAsync(connection, RaiseOffset, cancellationToken, Sql.Long(positionMin)).ConfigureAwait(false);
-        await PostgresSchema.ExcludeEarlierBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         await TryAlterAsync(connection, FenceFunction.Replace, "check_fence accepts old leases until they expire", cancellationToken)
-            .ConfigureAwait(false);
-        await TryAlterAsync(connection, RefuseEarlierBuilds, "silos of 0.2.0 that still run must be stopped", cancellationToken)
             .ConfigureAwait(false);
     }
 

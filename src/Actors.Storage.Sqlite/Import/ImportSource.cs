@@ -9,9 +9,6 @@ namespace Actors.Storage.Sqlite.Import;
 /// <summary>The file of an import. No other process can use it until this is disposed.</summary>
 internal sealed class ImportSource : IDisposable
 {
-    // The number of a file that 0.2.0 can use.
-    private const int SharedSchema = 2;
-
     private static readonly string[] CopiedMeta =
         ["id", "slots", "slot_hash", "feed_floor", MetaKeys.Epoch, MetaKeys.Hold, MetaKeys.Restored, MetaKeys.Encrypted];
 
@@ -27,9 +24,6 @@ internal sealed class ImportSource : IDisposable
 
     /// <summary>The number of the schema, apart from a retirement.</summary>
     internal int Schema => Retirement?.Schema ?? SqliteSchema.ReadVersion(_session, Path);
-
-    /// <summary>Whether 0.2.0 would misread the data, because it is from 0.1.0 or was recovered.</summary>
-    internal bool ExcludesEarlierBuilds => Schema > SharedSchema;
 
     /// <summary>The highest position that an event ever had.</summary>
     internal long LastPosition => (long?)_session.Scalar("select seq from sqlite_sequence where name = 'event'") ?? 0;

@@ -50,9 +50,6 @@ internal static class SqliteMeta
         SqliteSchema.SetMeta(session, MetaKeys.Epoch, epoch.ToString(CultureInfo.InvariantCulture));
         SqliteSchema.SetMeta(session, MetaKeys.Hold, next.HoldText);
         Remove(session, MetaKeys.Restored);
-
-        // Earlier builds know no epoch, and would issue lost tokens again.
-        SqliteSchema.SetMeta(session, "schema", SqliteSchema.Latest.ToString(CultureInfo.InvariantCulture));
         return next;
     });
 

@@ -5,7 +5,7 @@ namespace Actors.Storage;
 /// <summary>What a plan moves.</summary>
 /// <param name="Moves">One entry for each source and target.</param>
 /// <param name="LockSlotsLeft">The number of slots whose locks a drain leaves.</param>
-/// <param name="Seals">Whether this is the store's first plan, after which earlier releases cannot use it.</param>
+/// <param name="Seals">Whether this is the store's first plan.</param>
 internal sealed record PlanSummary(IReadOnlyList<PlannedMove> Moves, int LockSlotsLeft, bool Seals);
 
 /// <summary>What goes from one database to another. <paramref name="Records"/> is an estimate.</summary>

@@ -27,9 +27,6 @@ internal static class MetaKeys
     /// <summary>When the last complete backup was made, as RFC 3339 in UTC.</summary>
     internal const string BackupAt = "backup_at";
 
-    /// <summary>PostgreSQL: when the tables were created, as RFC 3339. Only earlier releases read it.</summary>
-    internal const string CreatedAt = "created_at";
-
     /// <summary>PostgreSQL: the server and the tables on which the store was last verified.</summary>
     internal const string Stamp = "stamp";
 

@@ -5,16 +5,6 @@ namespace Actors.Upgrades;
 /// <summary>Upgrades the tables of a database that 0.1.0 has created.</summary>
 internal static class PostgresUpgrade
 {
-    /// <summary>
-    /// Returns the addresses of the silos that use a database of 0.1.0, or null. They are of earlier builds: this one opens connections
-    /// with these names only after the upgrade.
-    /// </summary>
-    internal const string RunningSilos =
-        $"""
-        select string_agg(distinct coalesce(host(client_addr), 'an unknown address'), ', ') from pg_stat_activity
-        where datname = current_database() and application_name in ('actors', 'actors-commits') and exists ({IsNeeded})
-        """;
-
     private const string IsNeeded =
         "select 1 from pg_attribute where attrelid = to_regclass('actors.event') having not bool_or(attname = 'id')";
 

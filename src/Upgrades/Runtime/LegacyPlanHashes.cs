@@ -4,8 +4,7 @@ using Actors.Sagas;
 namespace Actors.Upgrades;
 
 /// <summary>
-/// Stores <see cref="SagaState.Renewals"/> behind the hash of the plan, as "hash+1". 0.2.0 would drop a member of its own, and repeat the
-/// call under its old request id. It keeps the hash, finds no such plan, and lets the saga wait for another build.
+/// Stores <see cref="SagaState.Renewals"/> behind the hash of the plan, as "hash+1". Stored rows have no other place for it.
 /// </summary>
 internal static class LegacyPlanHashes
 {

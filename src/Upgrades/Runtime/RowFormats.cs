@@ -6,8 +6,8 @@ using Actors.Storage;
 namespace Actors.Upgrades;
 
 /// <summary>
-/// Writes and recognizes the formats of rows. Format 1 is the state's JSON. Format 2 is an envelope around it, which 0.2.0 fails to read:
-/// that release ignores a row's format, and would drop unknown members. From format 3 on, the number is the state's first member.
+/// Writes and recognizes the formats of rows. Format 1 is the state's JSON. Format 2 is an envelope around it.
+/// From format 3 on, the number is the state's first member.
 /// </summary>
 internal static partial class RowFormats
 {

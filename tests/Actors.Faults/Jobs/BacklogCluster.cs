@@ -19,7 +19,6 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
     private readonly List<ServerProcess> _servers = [];
     private readonly ConcurrentDictionary<long, long> _kills = [];
     private string? _postgresBooks;
-    private string? _postgresStore;
     private int _turn;
 
     internal BacklogLimits Limits => limits;
@@ -36,13 +35,12 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
         var postgres = (await PostgresServer.TryStartAsync(Cancel))!;
         _servers.Add(postgres);
         _postgresBooks = await postgres.CreateDatabaseAsync("books", Cancel);
-        _postgresStore = await postgres.CreateDatabaseAsync("actors", Cancel);
         var settings = new Dictionary<string, string>
         {
             ["Actors:Clustering:Provider"] = "Redis",
             ["Actors:Storage:Provider"] = "Postgres",
             ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
-            ["ConnectionStrings:actors-postgres"] = _postgresStore,
+            ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", Cancel),
 
             // The server has 200 connections for all silos.
             ["Backlog:Postgres"] = $"{_postgresBooks};Maximum Pool Size=20;Timeout=120",
@@ -117,15 +115,6 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
 
     internal Task<List<BacklogJob>> ReadBooksAsync() => QueryAsync(
         """select "Name", "Job", "Tenant" from books""", row => new BacklogJob(row.GetString(0), row.GetString(1), row.GetString(2)));
-
-    /// <summary>Runs a statement in the database of Actors, as an operator would.</summary>
-    internal async Task ExecuteInStoreAsync(string sql)
-    {
-        await using var connection = await OpenAsync(_postgresStore, sqliteFile: "data/actors.db");
-        await using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        await command.ExecuteNonQueryAsync(Cancel);
-    }
 
     internal Journals ReadJournals() => Journals.Read(_folder.Path, _kills);
 

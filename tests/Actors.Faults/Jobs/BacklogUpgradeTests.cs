@@ -6,15 +6,15 @@ using Actors.Tests.Support;
 
 namespace Actors.Faults.Jobs;
 
-/// <summary>Silos of the previous release get a backlog behind each limit, and this build replaces them one at a time.</summary>
+/// <summary>Silos of the previous release get a backlog behind each limit, and this build takes it over after one stop.</summary>
 public sealed class BacklogUpgradeTests
 {
     private const int FirstJobs = 1000;
-    private const int JobsPerRound = 100;
+    private const int BacklogMin = 100;
 
     [Fact]
-    [Seconds(150)]
-    public async Task A_backlog_of_the_previous_release_drains_while_its_silos_are_upgraded()
+    [Seconds(90)]
+    public async Task A_backlog_of_the_previous_release_drains_after_the_upgrade()
     {
         var release = PreviousRelease.Last;
         await release.BuildAsync();
@@ -23,16 +23,11 @@ public sealed class BacklogUpgradeTests
         var backlog = new Backlog(cluster, BacklogLimits.Classes);
         cluster.Brake();
         await backlog.EnqueueAsync(FirstJobs);
+        await UntilOldSilosAreAsync(cluster, release);
 
-        foreach (var silo in cluster.Silos)
-        {
-            await UntilOldSilosAreAsync(cluster, release);
-            await UseWaitingJobsAsync(cluster, backlog);
-
-            // Replaces the jobs that have begun, so that the backlog also lasts on a slow machine.
-            var fewest = backlog.Classes.Min(name => ListWaiting(cluster, backlog, name).Length);
-            await Task.WhenAll(backlog.EnqueueAsync(Math.Max(JobsPerRound, FirstJobs - fewest)), UpgradeAsync(silo));
-        }
+        await Task.WhenAll(cluster.Silos.Select(StopAsync));
+        foreach (var silo in cluster.Silos) silo.OtherBuild = null;
+        await Task.WhenAll(cluster.Silos.Select(silo => silo.StartAsync(Cancel)));
 
         await UntilOldSilosAreAsync(cluster, release);
         await UseWaitingJobsAsync(cluster, backlog);
@@ -42,15 +37,13 @@ public sealed class BacklogUpgradeTests
         await BacklogJudge.JudgeAsync(cluster, backlog);
     }
 
-    private static async Task UpgradeAsync(NodeProcess silo)
+    private static async Task StopAsync(NodeProcess silo)
     {
         var code = await silo.StopAsync(Cancel);
         Assert.True(code == 0, $"The silo ended with {code}:\n{silo.Output}");
-        silo.OtherBuild = null;
-        await silo.StartAsync(Cancel);
     }
 
-    /// <summary>The silos' own reports show which builds the cluster mixes.</summary>
+    /// <summary>The silos' own reports show which build runs.</summary>
     private static Task UntilOldSilosAreAsync(BacklogCluster cluster, PreviousRelease release)
     {
         var expected = cluster.Silos.Count(silo => silo.OtherBuild is not null);
@@ -73,7 +66,7 @@ public sealed class BacklogUpgradeTests
         foreach (var name in backlog.Classes)
         {
             var waiting = ListWaiting(cluster, backlog, name);
-            Assert.True(waiting.Length > JobsPerRound, $"Only {waiting.Length} jobs of '{name}' are left, which is no backlog.");
+            Assert.True(waiting.Length > BacklogMin, $"Only {waiting.Length} jobs of '{name}' are left, which is no backlog.");
 
             Random.Shared.Shuffle(waiting);
             foreach (var (index, silo) in cluster.Silos.Index())

@@ -38,23 +38,10 @@ public sealed class ClusterStartupTests(StartupServers servers) : IClassFixture<
     [Fact]
     [Seconds(10)]
     [AlwaysRun]
-    public Task A_silo_with_an_empty_database_does_not_join_a_running_cluster() => JoinWithEmptyDatabaseAsync(runningBuild: null);
-
-    [Fact]
-    [Seconds(10)]
-    [AlwaysRun]
-    public async Task A_silo_with_an_empty_database_does_not_join_silos_of_the_previous_release()
-    {
-        await PreviousRelease.Last.BuildAsync();
-        await JoinWithEmptyDatabaseAsync(PreviousRelease.Last.SiloFolder);
-    }
-
-    private async Task JoinWithEmptyDatabaseAsync(string? runningBuild)
+    public async Task A_silo_with_an_empty_database_does_not_join_a_running_cluster()
     {
         var settings = await servers.ClusterAsync();
-        await using var running = NodeProcess.Silo(settings);
-        running.OtherBuild = runningBuild;
-        await running.StartAsync(Cancel);
+        await using var running = await NodeProcess.StartSiloAsync(settings, Cancel);
         await running.Http.OkAsync(HttpMethod.Post, "/v1/entities/counter/hits/commands/add", new { amount = 7 });
 
         var empty = (await servers.EmbeddedAsync())["ConnectionStrings:actors-postgres"];

@@ -100,9 +100,10 @@ public sealed class CutTests(SharedPostgres server)
     }
 
     [Fact]
-    public async Task Several_databases_are_not_backed_up_beside_a_silo_of_an_earlier_release()
+    public async Task Several_databases_are_not_backed_up_beside_a_silo_that_knows_no_gate()
     {
         using var place = await TestLocation.FilledAsync(2, server);
+        await place.Databases[1].QueryAsync($"delete from meta where key = '{MetaKeys.Stamp}'");
         await using var earlier = new NpgsqlConnection($"{place.Databases[1].Postgres};Application Name=actors-commits;Pooling=false");
         await earlier.OpenAsync(TestContext.Current.CancellationToken);
 

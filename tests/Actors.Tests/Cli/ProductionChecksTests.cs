@@ -15,11 +15,7 @@ public sealed class ProductionChecksTests
     public void A_cluster_that_meets_every_item_has_no_finding() => Assert.Empty(Warnings(Store([Ready, Ready])));
 
     [Fact]
-    public void A_silo_of_an_earlier_release_causes_no_finding() => Assert.Empty(Warnings(Store([Ready, Earlier])));
-
-    [Fact]
-    public void A_server_of_an_earlier_release_causes_no_finding()
-        => Assert.Empty(Warnings(Parse("{'databases':[{'id':'a1','role':'member'}]}")));
+    public void A_silo_whose_setup_has_not_arrived_causes_no_finding() => Assert.Empty(Warnings(Store([Ready, Earlier])));
 
     [Theory]
     [InlineData("sqlite", false, 1, "single node.*Actors:Clustering:Provider.*actors store import")]
@@ -80,12 +76,6 @@ public sealed class ProductionChecksTests
     [InlineData("custom", "ok")]
     public void A_missing_backup_is_a_warning_if_the_store_can_record_one(string storage, string result)
         => Assert.Equal(result, BackupResult(Store([Ready], storage)));
-
-    [Theory]
-    [InlineData("{'records':{'bytes':1},'receipts':{'bytes':1},'events':{'bytes':1}}", "warning")]
-    [InlineData("null", "ok")]
-    public void A_missing_backup_of_an_earlier_release_is_a_warning_only_if_the_store_has_sizes(string sizes, string result)
-        => Assert.Equal(result, BackupResult(Parse($"{{'holdSeconds':0,'epoch':0,'databases':[{{'healthy':true,'sizes':{sizes}}}]}}")));
 
     private static List<string> Warnings(JsonNode store)
     {

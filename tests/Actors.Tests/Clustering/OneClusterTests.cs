@@ -92,8 +92,8 @@ public sealed class OneClusterTests(SharedPostgres postgres) : IAsyncLifetime
     public async Task The_mark_of_a_silent_silo_ends()
     {
         var options = new PostgresStorageOptions { ConnectionString = _store };
-        await using var silent = new PostgresSiloMarks(options, "");
-        await using var later = new PostgresSiloMarks(options, "");
+        await using var silent = new PostgresSiloMarks(options, "", isAwaited: () => false);
+        await using var later = new PostgresSiloMarks(options, "", isAwaited: () => false);
         await later.KeepAsync("later", TimeSpan.FromHours(1), Cancel);
         Assert.Equal(["later"], await silent.KeepAsync("silent", TimeSpan.FromMilliseconds(1500), Cancel));
 

@@ -141,9 +141,13 @@ public sealed class FenceTests(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task A_database_from_before_the_function_gets_it_and_both_shapes_of_a_lock_are_read()
     {
+        // The node's database cannot be migrated beneath it.
+        _connectionString = await postgres.CreateDatabaseAsync(Cancel);
+        await using var old = new PostgresDatabase(new PostgresStorageOptions { ConnectionString = _connectionString });
+        await old.MigrateAsync(Actors.Storage.SlotRange.All, Cancel);
         await using var user = await ConnectAsync();
         await ExecuteAsync(user, "drop function actors.check_fence; alter table actors.event drop column by; update actors.meta set value = '1' where key = 'schema'");
-        await _database!.MigrateAsync(Actors.Storage.SlotRange.All, Cancel);
+        await old.MigrateAsync(Actors.Storage.SlotRange.All, Cancel);
         await ExecuteAsync(user,
             """
             insert into actors.record (kind, key, slot, version, state, status, tags, updated_at) values

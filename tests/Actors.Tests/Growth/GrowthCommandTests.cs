@@ -27,7 +27,7 @@ public sealed class GrowthCommandTests(SharedPostgres postgres)
             actors store add {spare} --dry-run; actors store show
             actors store add {spare.ToUpperInvariant()} --locks; echo exit $?
             """);
-        Assert.Matches($"(?s){first} +{spare} .*would seal.*Dry run.*{spare} +spare .*store add {spare}.*is added.*exit 0", added);
+        Assert.Matches($"(?s){first} +{spare} .*Dry run.*{spare} +spare .*store add {spare}.*is added.*exit 0", added);
         Assert.Equal("member 512 512, member 512 512", await SharesAsync(host));
 
         var drained = await script.RunAsync(host.Http.BaseAddress!, $"""

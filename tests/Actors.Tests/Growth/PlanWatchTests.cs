@@ -83,8 +83,8 @@ public sealed class PlanWatchTests
             return Task.CompletedTask;
         }
 
-        Task<JsonNode?> ReadAsync() => readings[Math.Min(count++, readings.Length - 1)] is { } store
-            ? Task.FromResult<JsonNode?>(store)
+        Task<JsonNode> ReadAsync() => readings[Math.Min(count++, readings.Length - 1)] is { } store
+            ? Task.FromResult(store)
             : throw ApiException.Unreachable("http://127.0.0.1:7400", new IOException("Refused"));
     }
 }

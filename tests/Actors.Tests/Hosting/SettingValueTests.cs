@@ -30,13 +30,6 @@ public sealed class SettingValueTests
         Assert.Equal("json", settings.Get<Microsoft.Extensions.Logging.Console.ConsoleLoggerOptions>().FormatterName);
     }
 
-    [Fact]
-    public async Task A_lifetime_with_which_an_earlier_release_would_check_no_caller_gets_a_warning()
-    {
-        await using var settings = await TestSettings.CheckAsync(Issuer, $"{Lifetime}=1h");
-        Assert.Contains("Write it as '01:00:00'", Assert.Single(settings.Warnings), StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("24:00:00", 24 * 24 * 60, "24 days")]
     [InlineData("300", 300 * 24 * 60, "300 days")]

@@ -48,11 +48,11 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [InlineData(OldSqlite, "3")]
-    [SecondTierData(OldPostgres, "5")]
-    [InlineData("0.2.0/sqlite.db.gz", "2")]
-    [SecondTierData("0.2.0/postgres.sql.gz", "4")]
-    public async Task The_previous_release_is_shut_out_only_of_stores_that_it_would_misread(string store, string version)
+    [InlineData(OldSqlite, "4")]
+    [SecondTierData(OldPostgres, "6")]
+    [InlineData("0.7.0/sqlite.db.gz", "4")]
+    [SecondTierData("0.7.0/postgres.sql.gz", "6")]
+    public async Task A_migrated_store_has_a_number_that_earlier_releases_refuse(string store, string version)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
 
@@ -132,7 +132,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
         Assert.Equal(["3"], await copy.QueryAsync(Version));
         await copy.MigrateAsync();
 
-        Assert.Equal(["5"], await copy.QueryAsync(Version));
+        Assert.Equal(["6"], await copy.QueryAsync(Version));
         Assert.Equal(events, await copy.QueryAsync(Events));
     }
 
@@ -160,24 +160,10 @@ public sealed class MigrationTests(SharedPostgres postgres)
         Assert.Equal(first.Id, second.Id);
     }
 
-    [Fact]
-    [SecondTier]
-    public async Task A_store_is_not_migrated_beneath_running_silos()
-    {
-        using var copy = await StoreCopy.OfAsync(OldPostgres, postgres);
-        await using var oldSilo = new NpgsqlConnection($"{copy.Postgres};Application Name=actors;Pooling=false");
-        await oldSilo.OpenAsync(Cancel);
-
-        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(copy.MigrateAsync);
-
-        Assert.Contains("earlier release use it from 127.0.0.1", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(["3"], await copy.QueryAsync(Version));
-    }
-
     [Theory]
-    [InlineData(OldSqlite, "4")]
+    [InlineData(OldSqlite, "5")]
     [InlineData(OldSqlite, "-1")]
-    [SecondTierData(OldPostgres, "6")]
+    [SecondTierData(OldPostgres, "7")]
     [SecondTierData(OldPostgres, "4b")]
     public async Task An_unknown_version_is_refused_before_any_database_is_written(string store, string version)
     {

@@ -4,9 +4,7 @@ using Actors.Cluster;
 using Actors.Hosting;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Logging.Testing;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
 namespace Actors.Tests.Releases;
@@ -15,10 +13,8 @@ namespace Actors.Tests.Releases;
 public sealed class ReleaseCheckTests : IAsyncDisposable
 {
     private readonly FakeCluster _cluster = new();
-    private readonly FakeLogger<ReleaseCheck> _log = new();
     private readonly SiloLifecycleSubject _lifecycle = new(NullLogger<SiloLifecycleSubject>.Instance);
     private readonly ServiceProvider _services;
-    private readonly ReleaseCheck _check;
 
     public ReleaseCheckTests()
     {
@@ -26,12 +22,11 @@ public sealed class ReleaseCheckTests : IAsyncDisposable
             .AddSingleton<IClusterMembershipService>(_cluster)
             .AddSingleton<ISiloMetadataCache>(_cluster)
             .BuildServiceProvider();
-        _check = new ReleaseCheck(new OtherSilos(_services, _cluster), _log);
-        _check.Participate(_lifecycle);
+        new ReleaseCheck(new OtherSilos(_services, _cluster)).Participate(_lifecycle);
     }
 
     [Theory]
-    [InlineData("0.5.0.0", "0.5", SiloStatus.Active)]
+    [InlineData("0.7.0.0", "0.7", SiloStatus.Active)]
     [InlineData("0.4.9.0", "0.4", SiloStatus.Joining)]
     [InlineData("0.3.0.0", "0.3", SiloStatus.ShuttingDown)]
     [InlineData(null, "0.2", SiloStatus.Active)]
@@ -42,7 +37,7 @@ public sealed class ReleaseCheckTests : IAsyncDisposable
         var refusal = await Assert.ThrowsAsync<ActorsSetupException>(StartAsync);
 
         Assert.Contains($"127.0.0.1:2 (release {release})", refusal.Message);
-        Assert.Contains($"only beside release {ReleaseCheck.Previous} or later. Stop all older silos", refusal.Message);
+        Assert.Contains("Stop all silos, front ends and .NET clients of the earlier release", refusal.Message);
     }
 
     [Fact]
@@ -55,14 +50,11 @@ public sealed class ReleaseCheckTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(0, 0)]
-    [InlineData(0, 7)]
-    [InlineData(1, 0)]
-    [InlineData(10, 0)]
-    public Task A_silo_starts_beside_the_previous_release_and_later_ones(int releasesLater, int patch)
+    [InlineData(0)]
+    [InlineData(7)]
+    public Task A_silo_starts_beside_every_patch_of_its_release(int patch)
     {
-        var previous = ReleaseCheck.Previous;
-        _cluster.SetOther(SiloStatus.Active, MetadataOf($"{previous.Major}.{previous.Minor + releasesLater}.{patch}"));
+        _cluster.SetOther(SiloStatus.Active, MetadataOf($"{ReleaseCheck.Own}.{patch}"));
         return StartAsync();
     }
 
@@ -87,33 +79,9 @@ public sealed class ReleaseCheckTests : IAsyncDisposable
         return StartAsync();
     }
 
-    [Fact]
-    public async Task An_older_silo_that_joins_later_is_logged_as_an_error()
-    {
-        await StartAsync();
-
-        _cluster.SetOther(SiloStatus.Active, MetadataOf("0.4.0.0"));
-
-        await Eventually.HoldsAsync(() => _log.Collector.Count > 0, "the silo has logged");
-        Assert.Equal(LogLevel.Error, _log.LatestRecord.Level);
-        Assert.Contains("127.0.0.1:2 (release 0.4)", _log.LatestRecord.Message);
-    }
-
-    [Fact]
-    public void The_previous_release_is_the_last_one_recorded_before_this_build()
-    {
-        var own = SiloMetadataItems.ReleaseOf(SiloMetadataItems.Create());
-        var recorded = Directory.GetDirectories(Recording.Folder)
-            .Select(folder => Version.Parse(Path.GetFileName(folder).Split('-')[0]))
-            .Select(version => new Version(version.Major, version.Minor));
-
-        Assert.Equal(recorded.Where(release => release < own).Max(), ReleaseCheck.Previous);
-    }
-
     public async ValueTask DisposeAsync()
     {
         await _lifecycle.OnStop(CancellationToken.None).WaitAsync(Eventually.DefaultTimeout);
-        _check.Dispose();
         await _services.DisposeAsync();
     }
 

@@ -21,19 +21,12 @@ public sealed class RestoredLockTests
         Run(draft => LockMachine.Release(draft, new ReleaseLock("old")));
         _lock.Recover(holdSeconds: 60);
         _lock.Pass(20.5);
-        var refusal = HoldRefusals.Read(RefusalOf(Acquire("new", mode)));
+        var refusal = RefusalOf(Acquire("new", mode));
         Assert.Equal((ActorsErrorCode.Recovering, "40"), (refusal.Code, Assert.Single(refusal.Facts).Value));
 
         _lock.Pass(39.5);
         Assert.Equal(Epoch + 1, Assert.IsType<LockReply.Granted>(Acquire("new", mode)).FencingToken);
         Assert.Equal(Epoch + 1, _lock.Image.Version);
-    }
-
-    [Fact]
-    public void The_hold_travels_with_a_code_that_earlier_clients_know()
-    {
-        _lock.Recover(holdSeconds: 60);
-        Assert.Equal(ActorsErrorCode.LockHeld, RefusalOf(Acquire("a")).Code);
     }
 
     [Fact]
@@ -77,7 +70,7 @@ public sealed class RestoredLockTests
         Acquire("a");
         _lock.Recover(holdSeconds: 1);
         _lock.Pass(10.4);
-        Assert.Equal(ActorsErrorCode.LockHeld, HoldRefusals.Read(RefusalOf(Acquire("b"))).Code);
+        Assert.Equal(ActorsErrorCode.LockHeld, RefusalOf(Acquire("b")).Code);
         _lock.Pass(0.1);
         Assert.IsType<LockReply.Granted>(Acquire("b"));
         AssertRestored(ActorsErrorCode.LeaseExpired, Renew("a"));

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Actors.Records;
 using Actors.Schedules;
 using Actors.Storage;
@@ -83,21 +82,6 @@ public sealed class ScheduleBoundsTests
     {
         var decision = ScheduleMachine.Put(_image, Hourly with { StartsAt = T0.AddYears(170) }, null, At(0));
         Assert.InRange(decision.Due.After!.Value, TimeSpan.FromDays(1), TimeSpan.FromDays(36_500));
-    }
-
-    [Theory]
-    [InlineData("20 11 1 * * *", "Europe/Dublin", "2027-03-28T00:11:20Z", "2027-03-28T01:00:00Z")]
-    [InlineData("0 2 * * *", "Etc/GMT+8", "2027-03-28T09:00:00Z", "2027-03-28T10:00:00Z")]
-    [InlineData("0 2,5 * * *", "Etc/GMT+6", "2027-03-28T09:00:00Z", "2027-03-28T09:00:00Z")]
-    [InlineData("0 2,3 * * *", "Etc/GMT+7", "2027-03-28T09:00:00Z", "2027-03-28T09:00:00Z")]
-    public void A_next_time_that_the_third_release_has_stored_too_early_is_corrected(string cron, string zone, string stored, string next)
-    {
-        var schedule = Any with { Cron = cron, TimeZone = zone };
-        var state = new ScheduleState { Schedule = schedule, Start = T0, Revision = 1, NextAt = Parse(stored) };
-
-        Assert.Equal(Parse(next), ScheduleState.Type.Read(RowOf(state)).NextAt);
-
-        static DateTimeOffset Parse(string time) => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture);
     }
 
     [Fact]

@@ -11,7 +11,6 @@ namespace Actors.Tests.Storage;
 public sealed class MetadataColumnTests(SharedPostgres postgres)
 {
     private const string Released = "0.5.0/postgres.sql.gz";
-    private const string Schema = "select value from meta where key = 'schema'";
     private const string Kind = "entity/marked";
 
     private static readonly NewEvent Traced = new("traced", "{}") { Metadata = """{"trace":"t"}""" };
@@ -20,17 +19,15 @@ public sealed class MetadataColumnTests(SharedPostgres postgres)
     [Theory]
     [InlineData("0.5.0/sqlite.db.gz")]
     [InlineData(Released)]
-    public async Task The_schema_keeps_its_number_and_earlier_events_have_no_metadata(string released)
+    public async Task Earlier_events_have_no_metadata(string released)
     {
         using var copy = await StoreCopy.OfAsync(released, postgres);
-        var schema = await copy.QueryAsync(Schema);
         var events = await copy.QueryAsync("select count(*) from event");
 
         await using var store = await OpenAsync(copy.CreateDatabase());
         await store.CommitAsync(Write("a", OfTenant));
 
         Assert.Equal([OfTenant.Metadata], await MetadataAsync(store, count: 1));
-        Assert.Equal(schema, await copy.QueryAsync(Schema));
         Assert.Equal(events, await copy.QueryAsync("select count(*) from event where metadata is null"));
     }
 

@@ -7,6 +7,7 @@ using Actors.Subscriptions;
 using Actors.Telemetry;
 using Actors.Testing;
 using Actors.Tests.Support;
+using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;

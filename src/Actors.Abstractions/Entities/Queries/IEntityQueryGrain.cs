@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Actors.Entities.Queries;
 
-/// <summary>Answers queries. It has its own interface, so that Orleans never places it on a silo of 0.2.0.</summary>
+/// <summary>Answers queries.</summary>
 [Alias("Actors.Entities.Queries.IEntityQueryGrain")]
 internal interface IEntityQueryGrain : IGrainWithStringKey
 {

@@ -130,7 +130,7 @@ internal sealed class StoreImport
         _progress.Report(new StoreProgress("Checking the file"));
         _source.Prepare();
         var retirement = new Retirement($"{Guid.NewGuid()}", target.Place, found.Identity, _source.Schema);
-        await target.CreateAsync(retirement.ImportId, _source.ReadMeta(), _source.ExcludesEarlierBuilds, _cancellationToken);
+        await target.CreateAsync(retirement.ImportId, _source.ReadMeta(), _cancellationToken);
         foreach (var table in ImportTable.All) Copy(table, target.Rows);
         await target.CompleteAsync(_source.LastPosition, _cancellationToken);
 

@@ -77,7 +77,7 @@ internal sealed class CommandSequence
             _replies[place] = reply;
             following.CopyTo(_replies, place + 1);
 
-            // An entity that takes few, as in a repeat or on a silo of release 0.3.0, is not sent all of them again and again.
+            // An entity that takes few, as in a repeat, is not sent all of them again and again.
             _offer = Math.Min(OfferMax, (2 * following.Length) + 1);
             if (!WasRepeatedInDoubt()) _doubtEnd = doubtBefore;
         }

@@ -107,7 +107,6 @@ internal sealed class LaneMachine
         else Reset(progress);
         _reports.Adopt(sync.Report, progress, now);
 
-        // A silo of release 0.2.0 names no configuration.
         if (progress.Configuration is { } current && !_settings.Configuration.Serves(current))
         {
             IsSuperseded = true;

@@ -83,7 +83,6 @@ const waits = new Map([
  * @param {{ status: string, waitsFor?: string, error?: { code?: string }, inDoubt?: boolean }} saga
  */
 export function sagaStatus({ status, waitsFor, error, inDoubt }) {
-  // A silo of an earlier release sends only the error.
   const wait = waits.get(waitsFor ?? (status === 'running' && error ? 'retry' : ''));
   if (waitsFor === 'child' && error?.code === 'child-stuck') return { status: 'attention', text: 'awaits a stuck child' };
   const isWaiting = wait && status === 'running';

@@ -29,9 +29,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
                 .ConfigureAwait(false);
             if (done.Created || LegacyMessages.MayHaveStartedUnnamed(message)) return null;
 
-            // A silo of 0.6.0 does not compare the contexts.
-            var hasOtherContext = done.HasOtherContext ?? !ActorsContext.Current.Equals(done.Saga.Context ?? ActorsContext.Empty);
-            if (hasOtherContext) return Failure.IdTakenInOtherContext;
+            if (done.HasOtherContext is true) return Failure.IdTakenInOtherContext;
             return message.IsJob ? Failure.JobIdTaken : Failure.IdTaken;
         }
         catch (ActorsException refused) when (refused.Code is ActorsErrorCode.SagaInputDiffers or ActorsErrorCode.Purged)

@@ -38,23 +38,6 @@ internal sealed partial class EntryWriter(StoreRecords store, ILogger logger)
     internal Task<bool> TryRemoveAsync(string index, StoredRecord row)
         => TryWriteAsync(row, row.Tags.Remove(EntryTags.Find(row.Tags, index)!));
 
-    /// <summary>A row of 0.1.0 has no version in its state, and shows that of the row. So the state gets that version now.</summary>
-    private static string StateOf(StoredRecord row)
-    {
-        try
-        {
-            var state = EntityState.Type.Read(row);
-            var json = RowFormats.Unwrap(row, EntityState.Type.LatestFormat);
-            var showsRowVersion = state.Version != StateJson.Read<EntityState>(json).Version;
-            return showsRowVersion ? EntityState.Type.Write(state) : row.State;
-        }
-        catch (Exception exception) when (exception is JsonException or RecordFaultException)
-        {
-            // No caller of this build sees a version of it. Its entries say that it cannot be read.
-            return row.State;
-        }
-    }
-
     private async Task<bool> TryWriteAsync(StoredRecord row, ImmutableArray<string> tags)
     {
         var write = new RecordWrite
@@ -63,7 +46,7 @@ internal sealed partial class EntryWriter(StoreRecords store, ILogger logger)
             Action = WriteAction.Update,
             ExpectedVersion = row.Version,
             Epoch = store.EpochOf(row.Key),
-            State = StateOf(row),
+            State = LegacyEntities.WithOwnVersion(row),
             Status = row.Status,
             Tags = tags,
         };

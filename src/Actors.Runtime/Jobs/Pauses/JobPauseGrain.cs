@@ -1,24 +1,21 @@
-using Actors.Cluster;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Actors.Security;
 using Actors.Storage;
-using Actors.Upgrades;
 using Orleans.Concurrency;
 
 namespace Actors.Jobs;
 
 /// <summary>Owns the pause of one class of jobs. Silos read its row, and never ask this grain.</summary>
 [Reentrant, GrainType(GrainTypes.JobClass)]
-internal sealed class JobPauseGrain(SagaRegistry registry, JobSilos silos, OtherSilos others, StoreListings store)
+internal sealed class JobPauseGrain(SagaRegistry registry, JobSilos silos, StoreListings store)
     : RecordGrain<JobPauseState>(JobPauseState.Type), IJobPauseGrain
 {
     public async Task<Refusal?> PauseAsync(string? reason, CancellationToken cancellationToken)
     {
         var by = CalledBy.Current.Name;
         if (await RefuseUnknownAsync(cancellationToken) is { } unknown) return unknown;
-        if (LegacyJobPauses.Refuse(others.ListReleases()) is { } ignored) return ignored;
 
         await ChangeAsync((image, now) => JobPauseMachine.Pause(image, now, by, reason));
         return null;

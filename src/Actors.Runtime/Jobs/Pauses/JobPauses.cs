@@ -1,14 +1,12 @@
 using System.Collections.Concurrent;
-using Actors.Cluster;
 using Actors.Records;
 using Actors.Storage;
-using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Jobs;
 
 /// <summary>Knows which classes of jobs are paused. It reads a class's row on demand, and a reading serves for a second.</summary>
-internal sealed partial class JobPauses(StoreRecords records, StoreListings listings, OtherSilos others, ILogger<JobPauses> logger)
+internal sealed partial class JobPauses(StoreRecords records, StoreListings listings, ILogger<JobPauses> logger)
 {
     private static readonly TimeProvider Clock = TimeProvider.System;
 
@@ -69,7 +67,6 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
             var row = await reading.WaitAsync(hasOtherDatabases ? Patience : Timeout.InfiniteTimeSpan, Clock).ConfigureAwait(false);
             var mode = row.Record is null ? ClassMode.Running : ClassMode.Paused;
             watch.Note(mode, startedAt);
-            if (mode == ClassMode.Paused) WarnOfOlderSilos(name, watch);
             return mode;
         }
         catch (Exception exception)
@@ -83,11 +80,6 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
         }
     }
 
-    private void WarnOfOlderSilos(string name, Watch watch)
-    {
-        if (LegacyJobPauses.NameIgnoring(others.ListReleases()) is { } silos && watch.TryWarn()) LogIgnored(name, silos);
-    }
-
     [LoggerMessage(Level = LogLevel.Warning, Message = "The jobs '{Job}' wait, because the store cannot tell if they are paused: {Fault}")]
     private partial void LogUnknown(string job, string fault);
 
@@ -95,10 +87,6 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
         Level = LogLevel.Warning,
         Message = "Could not read whether the jobs '{Job}' are paused. This silo acts on what it has last read. The cause: {Fault}")]
     private partial void LogOutdated(string job, string fault);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning, Message = "The jobs '{Job}' are paused, but these silos still run them: {Silos}. Upgrade or stop them.")]
-    private partial void LogIgnored(string job, string silos);
 
     private sealed record Reading(long StartedAt, Task<ClassMode> Mode);
 

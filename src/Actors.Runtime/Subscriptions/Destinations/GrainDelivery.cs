@@ -5,6 +5,7 @@ using Actors.Feed;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Telemetry;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Subscriptions;
@@ -85,8 +86,7 @@ internal sealed partial class GrainDelivery(
                 + "Skip this event, and select one that happens once.");
         }
 
-        // Sagas that 0.2.0 has started have no tag.
-        if (saga.StartedBy == $"{GrainTypes.Subscription}/{subscription}") return new DeliveryOutcome.Handled();
+        if (LegacyStarts.IsOfSubscription(saga, subscription)) return new DeliveryOutcome.Handled();
 
         const string Taken = "A caller, a handler or a schedule has already started the saga, with the same input.";
         return await ReportRefusalAsync(received, Taken, cancellationToken).ConfigureAwait(false);

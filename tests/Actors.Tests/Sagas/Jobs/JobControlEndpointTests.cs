@@ -1,11 +1,8 @@
-using System.Net;
-using Actors.Cluster;
 using Actors.Feed;
 using Actors.Jobs;
 using Actors.Tests.Cli;
 using Actors.Tests.Security;
 using Actors.Tests.Support;
-using Actors.Upgrades;
 using static Actors.Tests.Sagas.Jobs.JobOperatorTests;
 
 namespace Actors.Tests.Sagas.Jobs;
@@ -52,17 +49,6 @@ public sealed class JobControlEndpointTests(Node fixture) : IClassFixture<Node>
         Assert.Equal(status, reply.Status);
         Assert.Contains(detail, $"{reply.Body!["detail"]}", StringComparison.Ordinal);
         Assert.Empty(await Jobs.Pauses.ListAsync(Cancel));
-    }
-
-    [Fact]
-    public void A_pause_is_refused_beside_a_silo_that_would_ignore_it()
-    {
-        var silo = SiloAddress.New(IPAddress.Loopback, 11111, 1);
-
-        var refusal = LegacyJobPauses.Refuse([new SiloRelease(silo, new Version(0, 6))]);
-
-        Assert.Contains("127.0.0.1:11111 (release 0.6)", refusal!.Detail, StringComparison.Ordinal);
-        Assert.Null(LegacyJobPauses.Refuse([new SiloRelease(silo, new Version(0, 7))]));
     }
 
     [Fact]

@@ -253,22 +253,17 @@ public sealed class EpochTests(SharedPostgres postgres)
 
     [Fact]
     [SecondTier]
-    public async Task After_a_recovery_the_fence_refuses_earlier_leases_and_earlier_builds_cannot_write()
+    public async Task After_a_recovery_the_fence_refuses_earlier_leases()
     {
         var address = await postgres.CreateDatabaseAsync(Cancel);
         await using var silo = await OnPostgresAsync(address);
         var held = await silo.DecideAsync("a") with { Key = RecordKey.Create("lock", "a"), State = """{"holders":[{"token":1}]}""" };
         await silo.Store.CommitAsync(held);
-        const string write = "set application_name = 'actors-commits'; update actors.record set version = version";
-        await SqlAsync(address, $"select actors.check_fence('a', 1); {write}");
-        Assert.Equal("4", await SqlAsync(address, "select value from actors.meta where key = 'schema'"));
+        await SqlAsync(address, "select actors.check_fence('a', 1)");
 
         await silo.Store.RecoverAsync(hold: null, above: null, Cancel);
         var stale = await Assert.ThrowsAsync<PostgresException>(() => SqlAsync(address, "select actors.check_fence('a', 1)"));
         Assert.Equal(FenceFunction.StaleToken, stale.SqlState);
-        var earlier = await Assert.ThrowsAsync<PostgresException>(() => SqlAsync(address, write));
-        Assert.Contains("Upgrade the silo", earlier.Message, StringComparison.Ordinal);
-        Assert.Equal("5", await SqlAsync(address, "select value from actors.meta where key = 'schema'"));
     }
 
     [Fact]

@@ -1,7 +1,8 @@
+using Actors.Storage.Postgres;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
-namespace Actors.Storage.Postgres;
+namespace Actors.Upgrades;
 
 /// <summary>
 /// Adds <see cref="ListIndexSchema"/> to a database that is in use, in the background. One silo builds, and the others wait for the result.

@@ -3,9 +3,10 @@ using Actors.Records;
 using Actors.Storage;
 using Actors.Tests.Subscriptions;
 using Actors.Tests.Support;
+using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Actors.Tests.Telemetry;
+namespace Actors.Tests.Releases;
 
 /// <summary>0.5.0 has stored the trace of an event as white space after its data.</summary>
 public sealed class StoredTraceTests(DeliveryNode node) : IClassFixture<DeliveryNode>

@@ -1,4 +1,4 @@
-namespace Actors.Records;
+namespace Actors.Upgrades;
 
 /// <summary>
 /// Reads the trace of an event that 0.5.0 has stored: white space after its JSON, with a space or a tab for each bit of the trace id and

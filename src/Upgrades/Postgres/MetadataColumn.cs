@@ -1,12 +1,13 @@
 using System.Data;
+using Actors.Storage.Postgres;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
-namespace Actors.Storage.Postgres;
+namespace Actors.Upgrades;
 
 /// <summary>
-/// Adds the column for the metadata of events to a database that is in use. It is no step of the schema, because earlier builds can use a
-/// database that has it. See "Metadata of events" in src/Upgrades/README.md.
+/// Adds the column for the metadata of events to a database that is in use. It is no step of the schema, because the silo may
+/// lack the right to alter the table. See "Metadata of events" in src/Upgrades/README.md.
 /// </summary>
 internal sealed partial class MetadataColumn(PostgresStorageOptions options, ILogger logger) : IAsyncDisposable
 {
