@@ -121,6 +121,7 @@ public static class PurgeExtensions
             if (reply.Result is { } result) return result;
         }
 
-        Task<PurgeReply> CallAsync(CancellationToken attempt) => calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key).PurgeAsync(request, attempt);
+        Task<PurgeReply> CallAsync(CancellationToken attempt)
+            => calls.Grain<IPurgeGrain>(PurgeRequest.Kind, key).PurgeAsync(request, attempt);
     }
 }

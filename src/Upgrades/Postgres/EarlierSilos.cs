@@ -19,7 +19,7 @@ internal static class EarlierSilos
         {CommitGate.ReplaceStamp}
         """;
 
-    /// <summary>Whether silos run that know no gate of commits. Every later release stamps a database before it opens such a session.</summary>
+    /// <summary>Whether silos run that know no gate of commits. Every later one stamps a database first.</summary>
     internal const string HasUngatedWriters =
         $"select exists (select {Sessions}) and not exists (select from actors.meta where key = '{MetaKeys.Stamp}')";
 
@@ -34,7 +34,7 @@ internal static class EarlierSilos
 
     private const string Addresses = $"select string_agg(distinct coalesce(host(client_addr), 'an unknown address'), ', ') {Sessions}";
 
-    /// <summary>Returns the addresses of the silos that use the database, or null. They are old if it still needs a step afterwards.</summary>
+    /// <summary>Returns the addresses of the silos that use the database, or null. They are old if it then still needs a step.</summary>
     internal static async Task<string?> FindAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
         => await Sql.ScalarAsync(connection, Addresses, cancellationToken).ConfigureAwait(false) as string;
 

@@ -47,7 +47,7 @@ public sealed partial class ReleasedRouteTests(HttpNode node) : IClassFixture<Ht
            from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["*"]
            select $"{method} /{endpoint.RoutePattern.RawText!.Trim('/')}";
 
-    // The last release's document calls these members deprecated.
-    [GeneratedRegex(@"\b(holds|firstSeconds|factor|maxSeconds|codes)\b")]
+    // The last release's document calls these members deprecated, except a silo's defaults, of which only one set is left.
+    [GeneratedRegex(@"\b(holds|firstSeconds|factor|maxSeconds|codes|defaults)\b")]
     private static partial Regex DeliberateBreak();
 }

@@ -6,7 +6,6 @@ using Actors.Storage;
 using Actors.Storage.Postgres;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
-using Npgsql;
 
 namespace Actors.Tests.Releases;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Actors.Feed;
-using Actors.Records;
 using Actors.Storage;
 using Actors.Subscriptions;
 using Actors.Telemetry;

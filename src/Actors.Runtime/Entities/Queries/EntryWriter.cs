@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
-using Actors.Records;
 using Actors.Storage;
 using Actors.Storage.Queries;
 using Actors.Upgrades;

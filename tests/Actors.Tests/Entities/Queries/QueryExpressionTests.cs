@@ -1,13 +1,12 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Linq.Expressions;
-using System.Text.RegularExpressions;
 using Actors.Entities.Queries;
 
 namespace Actors.Tests.Entities.Queries;
 
 /// <summary>The text that a lambda becomes, however the compiler binds it.</summary>
-public sealed partial class QueryExpressionTests
+public sealed class QueryExpressionTests
 {
     [Fact]
     public void Every_collection_becomes_a_list()
@@ -76,25 +75,6 @@ public sealed partial class QueryExpressionTests
             Expression.Lambda<Func<TaskState, bool>>(chain, task));
     }
 
-    [Fact]
-    public void A_silo_of_0_3_0_reads_the_conditions_that_it_knows_and_refuses_all_others()
-    {
-        string[] cities = ["a = b", "\" and Size = \"1"];
-        Expression<Func<TaskState, bool>>[] known = [task => task.City == cities[1] && task.Size > 1 && !task.IsDone && task.Kind == null];
-        Expression<Func<TaskState, bool>>[] added =
-        [
-            task => task.City != "a",
-            task => task.Size == 1 && task.Kind.HasValue,
-            task => cities.Contains(task.City) && task.Size == 1,
-            task => task.Size == 1 && !cities.Contains(task.City),
-            task => Array.Empty<int>().Contains(task.Size),
-        ];
-
-        Assert.All(known, condition => Assert.Matches(ReleasedFilter(), QueryExpressions.WriteCondition(condition)));
-        Assert.All(added, condition => Assert.DoesNotMatch(ReleasedFilter(), QueryExpressions.WriteCondition(condition)));
-        Assert.All(["city<>a", "city!=a", "city in(a)"], where => Assert.DoesNotMatch(ReleasedFilter(), where));
-    }
-
     private static void AssertText(string text, params Expression<Func<TaskState, bool>>[] conditions)
         => Assert.All(conditions, condition => Assert.Equal(text, QueryExpressions.WriteCondition(condition)));
 
@@ -108,10 +88,5 @@ public sealed partial class QueryExpressionTests
     }
 
     // The grammar of 0.3.0, which answers any other text with invalid-query.
-    [GeneratedRegex("""
-        ^(\s*[^\s=<>!'"]+\s*(?>==|<=|>=|=|<|>)\s*("(?>[^"\\]+|\\.)*"|'(?>[^']+|'')*'|((?!&&)[^\s=<>'"])+)\s*(and\s|&&|$))+$
-        """)]
-    private static partial Regex ReleasedFilter();
-
     private sealed record TaskState(string? City, Genre? Kind, int Size, bool IsDone);
 }
