@@ -1,4 +1,3 @@
-using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
@@ -27,10 +26,10 @@ internal sealed class ShopNode : IAsyncDisposable
         builder.Configuration.Sources.Clear();
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
-            ["Actors:Http:Urls"] = $"http://127.0.0.1:{LoopbackPorts.Next()}",
+            ["Actors:Http:Urls"] = $"http://127.0.0.1:{FreePorts.Next()}",
             ["Actors:Data"] = _data.Path,
-            ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
-            ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
+            ["Actors:Silo:Port"] = $"{FreePorts.Next()}",
+            ["Actors:Silo:GatewayPort"] = $"{FreePorts.Next()}",
             ["Actors:Client:CallTimeout"] = SuiteHosts.CallTimeout,
         });
         foreach (var (key, value) in settings) builder.Configuration[key.Replace("__", ":", StringComparison.Ordinal)] = value;

@@ -6,7 +6,7 @@ using Actors.Input;
 namespace Actors;
 
 /// <summary>Explains invalid JSON in terms of its members and types, because the caller may not use .NET.</summary>
-public static class JsonErrors
+internal static class JsonErrors
 {
     private const string OtherKind = "value";
 

@@ -1,7 +1,7 @@
 namespace Actors;
 
 /// <summary>Validates the names that users choose.</summary>
-public static class Names
+internal static class Names
 {
     internal const int TagLengthMax = 100;
 

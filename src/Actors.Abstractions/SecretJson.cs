@@ -23,7 +23,7 @@ public static class SecretJson
     internal const string Member = "$actors-secret";
 
     /// <summary>Whether a member has the attribute. In a positional record, the parameter has it.</summary>
-    public static bool IsSecret(JsonPropertyInfo member) => member is { AttributeProvider: MemberInfo { DeclaringType: { } type } declared }
+    internal static bool IsSecret(JsonPropertyInfo member) => member is { AttributeProvider: MemberInfo { DeclaringType: { } type } declared }
         && (Attribute.IsDefined(declared, typeof(SecretAttribute))
             || type.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Any(
                 parameter => string.Equals(parameter.Name, declared.Name, StringComparison.OrdinalIgnoreCase) && parameter.IsDefined(typeof(SecretAttribute))));
@@ -32,14 +32,14 @@ public static class SecretJson
     public static string Hide(string json) => Rewrite(json, hides: true);
 
     /// <summary>Returns JSON text with the values of all secrets, as a caller would send them.</summary>
-    public static string Reveal(string json) => Rewrite(json, hides: false);
+    internal static string Reveal(string json) => Rewrite(json, hides: false);
 
     /// <summary>Writes a JSON value with "***" instead of each secret.</summary>
-    public static void WriteHidden(Utf8JsonWriter writer, JsonElement value) => Write(writer, value, hides: true);
+    internal static void WriteHidden(Utf8JsonWriter writer, JsonElement value) => Write(writer, value, hides: true);
 
     /// <summary>Reads a value. It may come from another build, in which other members are secret.</summary>
     /// <exception cref="JsonException">The text is not valid JSON, or does not match the type.</exception>
-    public static object? Read(string json, Type type, JsonSerializerOptions options)
+    internal static object? Read(string json, Type type, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(json);
         return ReadCurrent(StoredJson.Modernize(json, type, options is { IncludeFields: true }), type, options);

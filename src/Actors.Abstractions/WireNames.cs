@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Actors;
 
 /// <summary>Converts .NET names to the kebab case of JSON, URLs and the database: <c>RestockItem</c> becomes <c>restock-item</c>.</summary>
-public static class WireNames
+internal static class WireNames
 {
     private static readonly ConcurrentDictionary<Enum, string> OfValues = new();
 

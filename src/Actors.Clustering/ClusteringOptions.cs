@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Clustering;
 
 /// <summary>Which cluster a process belongs to, and how its members find each other.</summary>
-public sealed class ClusteringOptions
+internal sealed class ClusteringOptions
 {
     /// <summary>How a silo or front end finds its cluster. Default: <see cref="ClusteringProvider.Embedded"/>.</summary>
     public ClusteringProvider Provider { get; set; } = ClusteringProvider.Embedded;
@@ -42,7 +42,7 @@ public sealed class ClusteringOptions
 }
 
 /// <summary>How the members of a cluster find each other.</summary>
-public enum ClusteringProvider
+internal enum ClusteringProvider
 {
     /// <summary>Not set.</summary>
     Unknown = 0,

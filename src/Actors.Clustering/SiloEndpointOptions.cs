@@ -7,7 +7,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Clustering;
 
 /// <summary>Where other silos and front ends connect to a silo. Section <c>Actors:Silo</c>.</summary>
-public sealed class SiloEndpointOptions
+internal sealed class SiloEndpointOptions
 {
     /// <summary>The IP address that other silos and front ends connect to. Default: 127.0.0.1.</summary>
     public string Address { get; set; } = "127.0.0.1";

@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors;
 
 /// <summary>Maps each <see cref="ActorsErrorCode"/> to an RFC 9457 problem.</summary>
-public static class Problems
+internal static class Problems
 {
     internal const string ContentType = "application/problem+json";
 

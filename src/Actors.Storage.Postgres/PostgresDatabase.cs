@@ -11,7 +11,7 @@ namespace Actors.Storage.Postgres;
 /// <summary>
 /// Stores records in the schema "actors" of one PostgreSQL database, which many nodes may share. The clock is that of the server.
 /// </summary>
-public sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDatabase, IVersionReader
+internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedDatabase, IVersionReader
 {
     private readonly PostgresSources _sources;
     private readonly PostgresMember _member;

@@ -10,7 +10,7 @@ namespace Actors.Storage.Sqlite;
 /// Stores records in one SQLite file. One thread writes, with one transaction per batch. Two threads read: one for single records and
 /// one for listings, so that a long listing does not delay activations. The clock is that of the machine, without its jumps.
 /// </summary>
-public sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase, IStoreDriver
+internal sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider time) : IRecordDatabase, IStoreDriver
 {
     private readonly SlewingTimeProvider _clock = new(time);
     private readonly SemaphoreSlim _opening = new(1, 1);

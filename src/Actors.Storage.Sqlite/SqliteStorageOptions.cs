@@ -1,7 +1,7 @@
 namespace Actors.Storage.Sqlite;
 
 /// <summary>Options of the SQLite database.</summary>
-public sealed class SqliteStorageOptions
+internal sealed class SqliteStorageOptions
 {
     /// <summary>
     /// The path of the database file. Its folder is created if it is missing. SQLite keeps files with the suffixes "-wal" and "-shm"

@@ -6,7 +6,7 @@ namespace Actors.Storage;
 /// The time that one command waits for its commit, as a span in the trace of its request. A commit contains commands of many requests,
 /// so each one has a span, with attributes for what they share. The default value belongs to no trace and does nothing.
 /// </summary>
-public readonly struct CommitSpan
+internal readonly struct CommitSpan
 {
     private static readonly ActivitySource Source = new(StoreInstruments.Name);
     private readonly Activity? _activity;

@@ -11,7 +11,7 @@ namespace Actors.Storage;
 /// A position in the feeds of all databases, by their ids. A database that it does not name is read from its beginning, so a cursor stays valid
 /// when databases are added. Opaque to users: base64url of "1;database.transaction.row.mark;...".
 /// </summary>
-public sealed record FeedCursor
+internal sealed record FeedCursor
 {
     private const string FormatVersion = "1";
 
@@ -59,7 +59,7 @@ public sealed record FeedCursor
 /// <param name="Mark">
 /// The first bytes of the event's id. A database that was restored from a backup uses the same positions again, for other events.
 /// </param>
-public readonly record struct FeedPosition(long Transaction, long Row, uint Mark) : IComparable<FeedPosition>
+internal readonly record struct FeedPosition(long Transaction, long Row, uint Mark) : IComparable<FeedPosition>
 {
     /// <summary>
     /// The position before the first event that a database ever had. The default value is before the oldest event that it still has, so a reader that

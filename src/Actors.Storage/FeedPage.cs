@@ -8,7 +8,7 @@ namespace Actors.Storage;
 /// not read again. <see cref="Gone"/>: events after the cursor are no longer kept. <see cref="More"/>: the page ended at its limit, not at the end of
 /// the feed. <see cref="Held"/>: how long an unfinished commit has held later events back.
 /// </summary>
-public sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Next, bool Gone, bool More = false, TimeSpan Held = default)
+internal sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Next, bool Gone, bool More = false, TimeSpan Held = default)
 {
     /// <summary>A page ends after the event with which its data and metadata reach this many characters.</summary>
     internal const int DataLengthMax = 512 * 1024;
@@ -31,7 +31,7 @@ public sealed record FeedPage(IReadOnlyList<StoredEvent> Events, FeedPosition Ne
 /// Events, each with the cursor to resume after it, and the cursor of the next page. <see cref="Gone"/>: events after the cursor are no
 /// longer kept. <see cref="More"/>: there may be more events already.
 /// </summary>
-public sealed record FeedRead(IReadOnlyList<(StoredEvent Event, FeedCursor Cursor)> Events, FeedCursor Next, bool Gone, bool More = false)
+internal sealed record FeedRead(IReadOnlyList<(StoredEvent Event, FeedCursor Cursor)> Events, FeedCursor Next, bool Gone, bool More = false)
 {
     /// <summary>Whether no event is left before <see cref="FeedFilter.Until"/>.</summary>
     internal bool IsLast { get; init; }
@@ -40,12 +40,12 @@ public sealed record FeedRead(IReadOnlyList<(StoredEvent Event, FeedCursor Curso
 /// <summary>
 /// Where a reader starts: with the events since a time, or with the last ones. Only one of the two is set.
 /// </summary>
-public readonly record struct FeedStart(DateTimeOffset? Since = null, int Last = 0);
+internal readonly record struct FeedStart(DateTimeOffset? Since = null, int Last = 0);
 
 /// <summary>
 /// Selects events. A <see cref="Kind"/> includes the kinds below it: "entity" selects all entity types. Null selects everything.
 /// </summary>
-public sealed record FeedFilter(string? Kind = null, string KeyPrefix = "")
+internal sealed record FeedFilter(string? Kind = null, string KeyPrefix = "")
 {
     /// <summary>The types of events; empty for all.</summary>
     public ImmutableArray<string> Types { get; init; } = [];
@@ -69,7 +69,7 @@ public sealed record FeedFilter(string? Kind = null, string KeyPrefix = "")
 }
 
 /// <summary>An event as read from the feed. <see cref="Data"/> is JSON text.</summary>
-public sealed record StoredEvent
+internal sealed record StoredEvent
 {
     public required FeedPosition Position { get; init; }
 

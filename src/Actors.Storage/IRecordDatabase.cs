@@ -4,7 +4,7 @@ namespace Actors.Storage;
 /// A database of records: the interface that each driver implements. Group commit, batched reads and the distribution over several
 /// databases are in <see cref="RecordStore"/>.
 /// </summary>
-public interface IRecordDatabase : IAsyncDisposable
+internal interface IRecordDatabase : IAsyncDisposable
 {
     /// <summary>The number of batches that can be committed at the same time, 1 to 4.</summary>
     int Lanes { get; }

@@ -8,7 +8,7 @@ namespace Actors.Storage;
 /// name. Both are compared as exact text.
 /// </summary>
 [DebuggerDisplay("{ToString()}")]
-public readonly record struct RecordKey : IComparable<RecordKey>
+internal readonly record struct RecordKey : IComparable<RecordKey>
 {
     /// <summary>The maximum length of a kind, in characters.</summary>
     public const int KindLengthMax = 200;

@@ -1,7 +1,7 @@
 namespace Actors.Storage;
 
 /// <summary>Selects records to list or count. They are returned in the byte order of their keys, and show committed state only.</summary>
-public sealed record RecordQuery
+internal sealed record RecordQuery
 {
     public const int LimitMax = 1000;
 
@@ -69,7 +69,7 @@ public sealed record RecordQuery
 }
 
 /// <summary>The number of records of one kind that have the same status.</summary>
-public readonly record struct StatusCount(string Kind, string Status, long Count);
+internal readonly record struct StatusCount(string Kind, string Status, long Count);
 
 /// <summary>The limits of a query, which are the same for all databases.</summary>
 internal static class QueryRules

@@ -8,7 +8,7 @@ namespace Actors.Storage;
 /// The state of a key at one moment. <see cref="Floor"/> is the floor of its slot if there is no record (a new one starts above it),
 /// otherwise 0. <see cref="Now"/> is the database's clock at the read.
 /// </summary>
-public readonly record struct RecordSnapshot(StoredRecord? Record, long Floor, DateTimeOffset Now)
+internal readonly record struct RecordSnapshot(StoredRecord? Record, long Floor, DateTimeOffset Now)
 {
     /// <summary>Whether the database does not hold the key.</summary>
     internal bool IsMoved => Floor < 0;
@@ -18,10 +18,10 @@ public readonly record struct RecordSnapshot(StoredRecord? Record, long Floor, D
 /// A receipt, if there is one, and the version of its record at the same moment (0 if there is none). So a refusal can be checked
 /// against the stored state in the same round trip.
 /// </summary>
-public readonly record struct ReceiptSnapshot(StoredReceipt? Receipt, long Version);
+internal readonly record struct ReceiptSnapshot(StoredReceipt? Receipt, long Version);
 
 /// <summary>A stored record. All times are by the database's clock.</summary>
-public sealed record StoredRecord
+internal sealed record StoredRecord
 {
     public required RecordKey Key { get; init; }
 
@@ -45,16 +45,16 @@ public sealed record StoredRecord
 }
 
 /// <summary>A stored receipt.</summary>
-public sealed record StoredReceipt(string RequestId, Guid BodyHash, string Reply);
+internal sealed record StoredReceipt(string RequestId, Guid BodyHash, string Reply);
 
 /// <summary>A record whose due time has come.</summary>
-public readonly record struct DueRecord(RecordKey Key, DateTimeOffset DueAt);
+internal readonly record struct DueRecord(RecordKey Key, DateTimeOffset DueAt);
 
 /// <summary>
 /// Creates the primary key of a receipt: the first 16 bytes of SHA-256 over kind, key and request id, each followed by a NUL, which
 /// none of them can contain. One short key is a third faster than three texts, and no caller can address the receipt of another record.
 /// </summary>
-public static class ReceiptId
+internal static class ReceiptId
 {
     public static Guid Of(RecordKey key, string requestId)
     {

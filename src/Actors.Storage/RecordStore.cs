@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Actors.Storage;
 
 /// <summary>The record store over one or more databases. A new store divides the slots evenly among them, in the given order.</summary>
-public sealed class RecordStore : IAsyncDisposable
+internal sealed class RecordStore : IAsyncDisposable
 {
     private readonly IReadOnlyList<IRecordDatabase> _databases;
     private readonly IReadOnlyList<IStoreDriver> _drivers;

@@ -1,7 +1,7 @@
 namespace Actors.Storage;
 
 /// <summary>Options of the record store.</summary>
-public sealed class RecordStoreOptions
+internal sealed class RecordStoreOptions
 {
     private TimeSpan? _restoreHold;
 

@@ -6,7 +6,7 @@ namespace Actors.Storage;
 /// A compare-and-set write of one record, with its events and receipts. It is committed or refused as a whole, independent of the other
 /// writes of its batch.
 /// </summary>
-public sealed record RecordWrite
+internal sealed record RecordWrite
 {
     /// <summary>The maximum size of a state, in bytes of UTF-8.</summary>
     public const int StateBytesMax = 1024 * 1024;
@@ -85,7 +85,7 @@ public sealed record RecordWrite
     internal bool IsOutdatedIn(long epoch) => Epoch is { } decided && decided != epoch;
 }
 
-public enum WriteAction
+internal enum WriteAction
 {
     Unknown = 0,
 
@@ -102,7 +102,7 @@ public enum WriteAction
 }
 
 /// <summary>An event to append with a write. <see cref="Data"/> is JSON text, and <see cref="By"/> who caused it; "" if nobody is known.</summary>
-public readonly record struct NewEvent(string Type, string Data, string By = "")
+internal readonly record struct NewEvent(string Type, string Data, string By = "")
 {
     /// <summary>The trace and the context of the request that caused it, as text to be stored unchanged; null if it had neither.</summary>
     public string? Metadata { get; init; }
@@ -124,13 +124,13 @@ public readonly record struct NewEvent(string Type, string Data, string By = "")
 /// Proves that a request was carried out. <see cref="BodyHash"/> distinguishes a retry from another request with the same id,
 /// <see cref="Reply"/> is the reply as JSON text, and <see cref="Retention"/> starts at the commit.
 /// </summary>
-public readonly record struct NewReceipt(string RequestId, Guid BodyHash, string Reply, TimeSpan Retention);
+internal readonly record struct NewReceipt(string RequestId, Guid BodyHash, string Reply, TimeSpan Retention);
 
 /// <summary>
 /// How a write changes the due time of a record. The default keeps it, which costs no index write: a due time may be too early, and is
 /// only moved when a sweeper finds the record.
 /// </summary>
-public readonly record struct DueChange
+internal readonly record struct DueChange
 {
     private readonly TimeSpan? _after;
     private readonly Func<TimeSpan>? _passed;
@@ -162,7 +162,7 @@ public readonly record struct DueChange
 }
 
 /// <summary>The definite result of a write. An unknown outcome is an exception instead.</summary>
-public enum WriteResult
+internal enum WriteResult
 {
     Unknown = 0,
 

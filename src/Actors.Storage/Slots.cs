@@ -9,7 +9,7 @@ namespace Actors.Storage;
 /// if there is one that is not empty, otherwise the whole key. So keys with the same tag in braces share a slot, and thereby a
 /// database. <see cref="HashVersion"/> is recorded in every database: the hash must never change for stored records.
 /// </summary>
-public static class Slots
+internal static class Slots
 {
     public const int Count = 1024;
 
@@ -34,7 +34,7 @@ public static class Slots
 }
 
 /// <summary>The slots from <see cref="First"/> to <see cref="Last"/>, inclusive.</summary>
-public readonly record struct SlotRange(short First, short Last)
+internal readonly record struct SlotRange(short First, short Last)
 {
     public static SlotRange All { get; } = new(0, Slots.Count - 1);
 

@@ -4,7 +4,7 @@ using System.Diagnostics.Metrics;
 namespace Actors.Storage;
 
 /// <summary>Metrics and traces of the store. The meter and the activity source are "Actors.Storage".</summary>
-public static class StoreInstruments
+internal static class StoreInstruments
 {
     public const string Name = "Actors.Storage";
 

@@ -20,7 +20,7 @@ internal static class StoredText
 }
 
 /// <summary>Converts a prefix into a range that an index in byte order can use.</summary>
-public static class TextPrefix
+internal static class TextPrefix
 {
     /// <summary>
     /// Returns the smallest text, in the byte order of UTF-8, that is greater than every text with this prefix; null if there is none.

@@ -4,7 +4,7 @@ namespace Actors.Storage;
 /// Orders by kind, then by key, both by UTF-8 bytes like the binary collations of the databases. UTF-16 order differs for characters
 /// outside the basic plane, so this compares runes.
 /// </summary>
-public sealed class Utf8KeyOrder : IComparer<RecordKey>
+internal sealed class Utf8KeyOrder : IComparer<RecordKey>
 {
     public static Utf8KeyOrder Instance { get; } = new();
 

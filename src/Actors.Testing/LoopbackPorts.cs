@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Actors.Testing;
 
 /// <summary>Free loopback ports for test servers.</summary>
-public static class LoopbackPorts
+internal static class LoopbackPorts
 {
     private const int Min = 15_000;
     private const int End = 32_768;

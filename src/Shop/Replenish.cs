@@ -15,6 +15,7 @@ public sealed class Replenish : SagaDefinition<Occurrence>
 {
     private const int Low = 10;
     private const int Full = 100;
+    private const int LoopItemsMax = 1000;
 
     private static readonly StepResult<Refill[]> Find = new("find");
 
@@ -31,7 +32,7 @@ public sealed class Replenish : SagaDefinition<Occurrence>
         .Select(stock => stock.As<StockState>())
         .Where(stock => stock.State.Available < Low)
         .Select(stock => new Refill(stock.Id, Full - stock.State.Available))
-        .Take(SagaRules.ItemsMax)
+        .Take(LoopItemsMax)
         .ToArrayAsync(cancellationToken);
 }
 

@@ -7,7 +7,7 @@ namespace Actors.Tests.Support;
 public static class TestDatabaseExtensions
 {
     /// <summary>Adds the database, which stays open when the node ends.</summary>
-    public static ActorsBuilder UseDatabase(this ActorsBuilder actors, IRecordDatabase database)
+    internal static ActorsBuilder UseDatabase(this ActorsBuilder actors, IRecordDatabase database)
     {
         actors.Services.AddSingleton(database);
         return actors;

@@ -4,7 +4,7 @@ namespace Actors.Cluster;
 
 /// <summary>Describes the cluster. A successful call also proves that a silo runs and that its storage responds.</summary>
 [Alias("Actors.Cluster.IClusterGrain")]
-public interface IClusterGrain : IGrainWithStringKey
+internal interface IClusterGrain : IGrainWithStringKey
 {
     /// <summary>Returns the cluster as the called silo sees it, after checking that its storage responds.</summary>
     [Alias("Describe")]

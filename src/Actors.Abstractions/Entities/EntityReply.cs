@@ -4,7 +4,7 @@ namespace Actors.Entities;
 
 /// <summary>The reply to <see cref="IEntityGrain.DescribeAsync"/>: <see cref="Found"/> or <see cref="Refused"/>.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Entities.EntityReply")]
-public abstract record EntityReply
+internal abstract record EntityReply
 {
     private EntityReply()
     {

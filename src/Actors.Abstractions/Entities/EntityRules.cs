@@ -5,7 +5,7 @@ using Actors.Leases;
 namespace Actors.Entities;
 
 /// <summary>What entities and their commands may have. One place, so that .NET and HTTP callers get the same refusals.</summary>
-public static class EntityRules
+internal static class EntityRules
 {
     /// <summary>The shortest time to live.</summary>
     public static readonly TimeSpan TtlMin = TimeSpan.FromSeconds(1);

@@ -5,7 +5,7 @@ namespace Actors.Entities;
 
 /// <summary>A grain that owns one entity. Its key is "type/id".</summary>
 [Alias("Actors.Entities.IEntityGrain")]
-public interface IEntityGrain : IRecordGrain, ICommandGrain
+internal interface IEntityGrain : IRecordGrain, ICommandGrain
 {
     /// <summary>Returns the entity. The read is linearizable: the store confirms that the state in memory is current.</summary>
     [Alias("Describe")]

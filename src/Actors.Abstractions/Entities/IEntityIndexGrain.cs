@@ -2,7 +2,7 @@ namespace Actors.Entities;
 
 /// <summary>Lists and counts entities for callers that have no access to the database.</summary>
 [Alias("Actors.Entities.IEntityIndexGrain")]
-public interface IEntityIndexGrain : IGrainWithStringKey
+internal interface IEntityIndexGrain : IGrainWithStringKey
 {
     /// <summary>Returns one page, in byte order of the ids.</summary>
     [Alias("List")]

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Actors.Feed;
 
 /// <summary>The events about what operators do with what others use, and about tokens. Each is written in the same transaction as the deed.</summary>
-public static class AuditEvents
+internal static class AuditEvents
 {
     /// <summary>Stands for all of them where types of events are selected.</summary>
     public const string All = "audit";

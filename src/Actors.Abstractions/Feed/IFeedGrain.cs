@@ -4,7 +4,7 @@ namespace Actors.Feed;
 
 /// <summary>Reads events for callers without access to the database: clients and front ends.</summary>
 [Alias("Actors.Feed.IFeedGrain")]
-public interface IFeedGrain : IGrainWithStringKey
+internal interface IFeedGrain : IGrainWithStringKey
 {
     /// <summary>Returns the events after a cursor. If there are none yet, waits up to <see cref="ReadFeed.Wait"/>.</summary>
     [Alias("Read")]

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Hosting;
 
 /// <summary>Registers options that are bound to a section and validated when the host starts.</summary>
-public static class ActorsOptionsExtensions
+internal static class ActorsOptionsExtensions
 {
     /// <summary>Binds options to a section and validates them when the host starts.</summary>
     /// <example>

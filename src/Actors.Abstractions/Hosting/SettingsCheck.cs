@@ -8,7 +8,7 @@ namespace Actors.Hosting;
 /// Collects all invalid settings of a section. Each message has the setting, its value, what is allowed, and the environment variable. Values from files are
 /// not shown, because they can be secrets.
 /// </summary>
-public sealed class SettingsCheck(string section)
+internal sealed class SettingsCheck(string section)
 {
     private readonly List<string> _wrong = [];
 

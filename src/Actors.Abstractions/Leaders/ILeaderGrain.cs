@@ -6,7 +6,7 @@ namespace Actors.Leaders;
 /// A role: its leaders, their terms, and the candidates that wait. The record kind is "role", the key is the role's name.
 /// </summary>
 [Alias("Actors.Leaders.ILeaderGrain")]
-public interface ILeaderGrain : IRecordGrain
+internal interface ILeaderGrain : IRecordGrain
 {
     /// <summary>
     /// Campaigns, or renews. Idempotent by candidate id: a leader receives its current term again. Returns at once; to wait for a
@@ -100,7 +100,7 @@ public sealed record Resign
 /// <param name="Term">The term to end. If it is not current, nothing changes.</param>
 /// <param name="Reason">The reason, kept in the history. 1 to 512 characters.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Leaders.BreakTerm")]
-public sealed record BreakTerm([property: Id(0)] long Term, [property: Id(1)] string Reason);
+internal sealed record BreakTerm([property: Id(0)] long Term, [property: Id(1)] string Reason);
 
 /// <summary>
 /// Asks a leader to stop its work and resign, on an operator's request. The reply to its next heartbeat says so. After the policy's
@@ -110,11 +110,11 @@ public sealed record BreakTerm([property: Id(0)] long Term, [property: Id(1)] st
 /// <param name="Reason">The reason, shown to the leader and kept with the term. 1 to 512 characters.</param>
 /// <param name="Successor">The waiting candidate to elect next. If this is null, the policy selects one.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Leaders.HandOver")]
-public sealed record HandOver([property: Id(0)] long Term, [property: Id(1)] string Reason, [property: Id(2)] string? Successor = null);
+internal sealed record HandOver([property: Id(0)] long Term, [property: Id(1)] string Reason, [property: Id(2)] string? Successor = null);
 
 /// <summary>Waits for a change of a role.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Leaders.ObserveRole")]
-public sealed record ObserveRole
+internal sealed record ObserveRole
 {
     /// <summary>The longest <see cref="Wait"/> of one call. To wait longer, call again.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);

@@ -2,7 +2,7 @@ namespace Actors.Leaders;
 
 /// <summary>Lists roles for callers without access to the database: clients and front ends.</summary>
 [Alias("Actors.Leaders.ILeaderIndexGrain")]
-public interface ILeaderIndexGrain : IGrainWithStringKey
+internal interface ILeaderIndexGrain : IGrainWithStringKey
 {
     /// <summary>Returns one page of roles, in the byte order of their names.</summary>
     [Alias("List")]

@@ -4,7 +4,7 @@ using Actors.Leases;
 namespace Actors.Leaders;
 
 /// <summary>The limits of roles. The client, the HTTP API and the grain use the same.</summary>
-public static class LeaderRules
+internal static class LeaderRules
 {
     /// <summary>The highest priority; the lowest is its negative.</summary>
     public const int PriorityMax = 1000;

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Actors.Leases;
 
 /// <summary>The limits that locks, leaders, partition groups and sessions share.</summary>
-public static class LeaseRules
+internal static class LeaseRules
 {
     /// <summary>The shortest TTL.</summary>
     public static readonly TimeSpan TtlMin = TimeSpan.FromSeconds(1);

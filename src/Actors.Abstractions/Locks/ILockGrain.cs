@@ -5,7 +5,7 @@ namespace Actors.Locks;
 
 /// <summary>One lock. Every reply describes durable state, except the reply to a release with <see cref="ReleaseLock.Early"/>.</summary>
 [Alias("Actors.Locks.ILockGrain")]
-public interface ILockGrain : IRecordGrain
+internal interface ILockGrain : IRecordGrain
 {
     /// <summary>Acquires the lock, or polls for it: granted, waiting or refused.</summary>
     [Alias("Acquire")]
@@ -56,7 +56,7 @@ public interface ILockGrain : IRecordGrain
 /// <param name="LeaseId">The lease.</param>
 /// <param name="Ttl">The new TTL, from now: 1 s to 24 h. Null keeps the TTL of the request. A renewal never shortens the lease.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.RenewLock")]
-public sealed record RenewLock([property: Id(0)] string LeaseId, [property: Id(1)] TimeSpan? Ttl = null);
+internal sealed record RenewLock([property: Id(0)] string LeaseId, [property: Id(1)] TimeSpan? Ttl = null);
 
 /// <summary>Releases a lease, or cancels the request if it still waits. Can be repeated, and never affects another lease.</summary>
 /// <param name="LeaseId">The lease, which has the id of the request that acquired it.</param>
@@ -66,7 +66,7 @@ public sealed record RenewLock([property: Id(0)] string LeaseId, [property: Id(1
 /// lease again. Default: false.
 /// </param>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.ReleaseLock")]
-public sealed record ReleaseLock([property: Id(0)] string LeaseId, [property: Id(1)] bool Early = false);
+internal sealed record ReleaseLock([property: Id(0)] string LeaseId, [property: Id(1)] bool Early = false);
 
 /// <summary>
 /// Asks a holder to release its lease. If it does not do so within the grace period, its renewals are refused, and the lock is free when the
@@ -76,19 +76,19 @@ public sealed record ReleaseLock([property: Id(0)] string LeaseId, [property: Id
 /// <param name="Reason">The reason, shown to the holder and in the history: 1 to 512 characters.</param>
 /// <param name="Grace">How long the holder has to release the lease: 0 to 24 h.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.RevokeLock")]
-public sealed record RevokeLock(
+internal sealed record RevokeLock(
     [property: Id(0)] long FencingToken, [property: Id(1)] string Reason, [property: Id(2)] TimeSpan Grace);
 
 /// <summary>An operator action: ends a lease at once. Its holder may still trust the lease until its TTL has passed.</summary>
 /// <param name="FencingToken">The fencing token of the lease that the operator saw. No other lease is broken.</param>
 /// <param name="Reason">The reason, shown in the history: 1 to 512 characters.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.BreakLock")]
-public sealed record BreakLock([property: Id(0)] long FencingToken, [property: Id(1)] string Reason);
+internal sealed record BreakLock([property: Id(0)] long FencingToken, [property: Id(1)] string Reason);
 
 /// <summary>Checks whether a fencing token belongs to a current lease.</summary>
 /// <param name="FencingToken">The token.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.CheckLock")]
-public sealed record CheckLock([property: Id(0)] long FencingToken);
+internal sealed record CheckLock([property: Id(0)] long FencingToken);
 
 /// <summary>
 /// Changes the mode of a lease without releasing the lock. Upgrades are shared or upgradeable to exclusive. Downgrades are exclusive to
@@ -96,7 +96,7 @@ public sealed record CheckLock([property: Id(0)] long FencingToken);
 /// lock, and gets a new fencing token. A downgrade is granted at once and keeps the token. Can be repeated.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.ConvertLock")]
-public sealed record ConvertLock
+internal sealed record ConvertLock
 {
     /// <summary>The lease.</summary>
     [Id(0)]
@@ -133,4 +133,4 @@ public sealed record DescribeLock([property: Id(0)] bool Waiters = false, [prope
 /// </summary>
 /// <param name="Permits">1 to 2,147,483,647.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.SetLockPermits")]
-public sealed record SetLockPermits([property: Id(0)] int Permits);
+internal sealed record SetLockPermits([property: Id(0)] int Permits);

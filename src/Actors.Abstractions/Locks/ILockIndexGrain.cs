@@ -2,7 +2,7 @@ namespace Actors.Locks;
 
 /// <summary>Lists locks. Runs on the silo that receives the call.</summary>
 [Alias("Actors.Locks.ILockIndexGrain")]
-public interface ILockIndexGrain : IGrainWithStringKey
+internal interface ILockIndexGrain : IGrainWithStringKey
 {
     /// <summary>Lists locks as they were last stored, with the number of requests that wait for each.</summary>
     [Alias("List")]

@@ -8,7 +8,7 @@ namespace Actors.Locks;
 /// the lock itself.
 /// </summary>
 [Alias("Actors.Locks.ILockScopeGrain")]
-public interface ILockScopeGrain : IGrainWithStringKey
+internal interface ILockScopeGrain : IGrainWithStringKey
 {
     /// <summary>Records that a request of the scope waits. Forgotten after a few seconds unless it is repeated.</summary>
     [Alias("Note")]

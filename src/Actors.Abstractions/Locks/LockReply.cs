@@ -2,7 +2,7 @@ namespace Actors.Locks;
 
 /// <summary>The reply of a lock: <see cref="Granted"/>, <see cref="Waiting"/>, <see cref="Done"/> or <see cref="Refused"/>.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.LockReply")]
-public abstract record LockReply
+internal abstract record LockReply
 {
     private LockReply()
     {

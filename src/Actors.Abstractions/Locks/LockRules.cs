@@ -3,7 +3,7 @@ using Actors.Leases;
 namespace Actors.Locks;
 
 /// <summary>The limits of lock requests. They are the same for HTTP and .NET callers.</summary>
-public static class LockRules
+internal static class LockRules
 {
     /// <summary>The longest request id, in characters.</summary>
     public const int RequestIdLengthMax = 200;

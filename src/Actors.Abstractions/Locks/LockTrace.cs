@@ -4,7 +4,7 @@ namespace Actors.Locks;
 
 /// <summary>For lock grains: the holders and waiters of a lock at this moment. Deadlock detection uses it.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.LockTrace")]
-public sealed record LockTrace
+internal sealed record LockTrace
 {
     /// <summary>The holders.</summary>
     [Id(0)]
@@ -21,7 +21,7 @@ public sealed record LockTrace
 
 /// <summary>A holder of a lock, or a request that waits for it.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.LockTraceEntry")]
-public sealed record LockTraceEntry
+internal sealed record LockTraceEntry
 {
     /// <summary>The id of the request, and of the lease if it was granted.</summary>
     [Id(0)]
@@ -56,4 +56,4 @@ public sealed record LockTraceEntry
 /// <param name="Lock">The lock's name.</param>
 /// <param name="RequestId">The request.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Locks.LockWait")]
-public sealed record LockWait([property: Id(0)] string Lock, [property: Id(1)] string RequestId);
+internal sealed record LockWait([property: Id(0)] string Lock, [property: Id(1)] string RequestId);

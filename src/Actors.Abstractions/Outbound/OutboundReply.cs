@@ -5,7 +5,7 @@ namespace Actors.Outbound;
 /// <summary>What a destination outside of the cluster has answered, or why it did not.</summary>
 /// <param name="Status">The HTTP status; 0 if there is no answer.</param>
 /// <param name="Text">The answer's body, cut off after 1 MiB. Without a whole answer, what went wrong.</param>
-public sealed record OutboundReply(int Status, string Text)
+internal sealed record OutboundReply(int Status, string Text)
 {
     /// <summary>Whether the destination has accepted the request.</summary>
     public bool IsSuccess => Status is >= 200 and < 300;

@@ -2,7 +2,7 @@ namespace Actors.Overview;
 
 /// <summary>Determines the overview of the cluster once for all callers.</summary>
 [Alias("Actors.Overview.IOverviewGrain")]
-public interface IOverviewGrain : IGrainWithStringKey
+internal interface IOverviewGrain : IGrainWithStringKey
 {
     /// <summary>Returns the latest overview, which is determined again if it is older than a second.</summary>
     [Alias("Describe")]

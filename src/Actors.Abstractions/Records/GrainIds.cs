@@ -6,7 +6,7 @@ namespace Actors.Records;
 /// Maps records to grains and back. The record of kind "entity/stock" with the key "sku-1" belongs to the grain of type "entity" with
 /// the key "stock/sku-1"; the record of kind "lock" with the key "a" belongs to the grain "lock" with the key "a".
 /// </summary>
-public static class GrainIds
+internal static class GrainIds
 {
     /// <summary>Returns the id of the grain that owns a record.</summary>
     public static GrainId Of(string kind, string key)

@@ -4,7 +4,7 @@ namespace Actors.Records;
 /// The Orleans type names of the grains. A grain that owns records has the same name as their kind, or as its part before the '/'. The
 /// names are part of every key in the database: never change one.
 /// </summary>
-public static class GrainTypes
+internal static class GrainTypes
 {
     /// <summary>Describes the cluster.</summary>
     public const string Cluster = "cluster";

@@ -7,7 +7,7 @@ namespace Actors.Records;
 /// <see cref="ActorsErrorCode.OutcomeUnknown"/> (retry with the same request id).
 /// </summary>
 [GenerateSerializer, Alias("Actors.Records.RecordFaultException")]
-public sealed class RecordFaultException : Exception
+internal sealed class RecordFaultException : Exception
 {
     [NonSerialized]
     private readonly Exception? _cause;

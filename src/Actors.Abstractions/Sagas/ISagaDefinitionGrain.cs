@@ -4,7 +4,7 @@ namespace Actors.Sagas;
 
 /// <summary>A grain that owns the versions of one saga definition in JSON.</summary>
 [Alias("Actors.Sagas.ISagaDefinitionGrain")]
-public interface ISagaDefinitionGrain : IGrainWithStringKey
+internal interface ISagaDefinitionGrain : IGrainWithStringKey
 {
     /// <summary>Adds a version, which never changes. Returns when it is durable. A repeat with the same document changes nothing.</summary>
     [Alias("Define")]

@@ -5,7 +5,7 @@ namespace Actors.Sagas;
 
 /// <summary>A grain that owns one saga.</summary>
 [Alias("Actors.Sagas.ISagaGrain")]
-public interface ISagaGrain : IRecordGrain
+internal interface ISagaGrain : IRecordGrain
 {
     /// <summary>Starts the saga. Returns when the start is durable. The saga then continues automatically.</summary>
     [Alias("Start")]

@@ -5,7 +5,7 @@ namespace Actors.Sagas;
 
 /// <summary>Lists and counts sagas.</summary>
 [Alias("Actors.Sagas.ISagaIndexGrain")]
-public interface ISagaIndexGrain : IGrainWithStringKey
+internal interface ISagaIndexGrain : IGrainWithStringKey
 {
     /// <summary>Returns one page of sagas.</summary>
     [Alias("List")]

@@ -4,7 +4,7 @@ using System.Text;
 namespace Actors.Sagas;
 
 /// <summary>The kinds of records and the request ids of sagas.</summary>
-public static class SagaKeys
+internal static class SagaKeys
 {
     /// <summary>The prefix of the kinds of all sagas.</summary>
     public const string KindPrefix = "saga/";

@@ -2,7 +2,7 @@ namespace Actors.Sagas;
 
 /// <summary>The reply of a saga: <see cref="Done"/> or <see cref="Refused"/>.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaReply")]
-public abstract record SagaReply
+internal abstract record SagaReply
 {
     private SagaReply()
     {

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Actors.Sagas;
 
 /// <summary>What saga definitions and requests may have. One place, so that .NET and HTTP callers get the same refusals.</summary>
-public static class SagaRules
+internal static class SagaRules
 {
     /// <summary>The maximum number of steps of a saga.</summary>
     public const int StepsMax = 200;

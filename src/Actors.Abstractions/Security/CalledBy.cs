@@ -8,7 +8,7 @@ namespace Actors.Security;
 /// </summary>
 /// <param name="Name">The name of the caller; null if it is the system itself, or somebody who need not show who they are.</param>
 /// <param name="MayOperate">Whether the caller may act on what others hold. Default: false.</param>
-public readonly record struct CalledBy(string? Name, bool MayOperate = false)
+internal readonly record struct CalledBy(string? Name, bool MayOperate = false)
 {
     // Plain values, because every build in the cluster must be able to read them.
     private const string NameKey = "actors-by";

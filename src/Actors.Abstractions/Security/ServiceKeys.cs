@@ -9,7 +9,7 @@ namespace Actors.Security;
 /// /v1/services only.
 /// </summary>
 [Entity(TypeName)]
-public sealed class ServiceKeys : Entity<ServiceKeysState>, IHandle<ServiceKeys.Publish, ServiceKey>, IHandle<ServiceKeys.Withdraw, bool>
+internal sealed class ServiceKeys : Entity<ServiceKeysState>, IHandle<ServiceKeys.Publish, ServiceKey>, IHandle<ServiceKeys.Withdraw, bool>
 {
     /// <summary>The entity type.</summary>
     public const string TypeName = "service-keys";
@@ -63,7 +63,7 @@ public sealed class ServiceKeys : Entity<ServiceKeysState>, IHandle<ServiceKeys.
 }
 
 /// <summary>What is stored for each service.</summary>
-public sealed record ServiceKeysState
+internal sealed record ServiceKeysState
 {
     /// <summary>Its keys. Some may have ended.</summary>
     public ImmutableArray<ServiceKey> Keys { get; init; } = [];
@@ -73,4 +73,4 @@ public sealed record ServiceKeysState
 /// <param name="Id">Its id, which tokens name as "kid".</param>
 /// <param name="PublicKey">The key in PEM.</param>
 /// <param name="ExpiresAt">When it ends.</param>
-public sealed record ServiceKey(string Id, string PublicKey, DateTimeOffset ExpiresAt);
+internal sealed record ServiceKey(string Id, string PublicKey, DateTimeOffset ExpiresAt);

@@ -8,7 +8,7 @@ namespace Actors.Security;
 /// both, so there is no moment between them.
 /// </summary>
 [Entity(TypeName)]
-public sealed class UsedToken : Entity<UsedTokenState>, IHandle<UsedToken.Use, bool>
+internal sealed class UsedToken : Entity<UsedTokenState>, IHandle<UsedToken.Use, bool>
 {
     /// <summary>The entity type.</summary>
     public const string TypeName = "used-token";
@@ -29,4 +29,4 @@ public sealed class UsedToken : Entity<UsedTokenState>, IHandle<UsedToken.Use, b
 }
 
 /// <summary>Nothing but the entity's existence is of interest.</summary>
-public sealed record UsedTokenState;
+internal sealed record UsedTokenState;

@@ -7,7 +7,7 @@ namespace Actors.Sessions;
 
 /// <summary>One session: a lease that other leases belong to. Renewing it keeps all of them.</summary>
 [Alias("Actors.Sessions.ISessionGrain")]
-public interface ISessionGrain : IRecordGrain
+internal interface ISessionGrain : IRecordGrain
 {
     /// <summary>Opens the session, or finds it open: open or refused. A session that has ended cannot be opened again.</summary>
     [Alias("Open")]
@@ -73,35 +73,35 @@ public sealed record OpenSession
 /// <summary>Renews a session for its TTL.</summary>
 /// <param name="SeenNote">The <see cref="SessionNote.Sequence"/> of the last note that the owner has handled. Notes up to it are deleted.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sessions.RenewSession")]
-public sealed record RenewSession([property: Id(0)] long SeenNote = 0);
+internal sealed record RenewSession([property: Id(0)] long SeenNote = 0);
 
 /// <summary>Ends a session and all its leases.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sessions.EndSession")]
-public sealed record EndSession;
+internal sealed record EndSession;
 
 /// <summary>Adds a lease to the session. Can be repeated.</summary>
 /// <param name="Subject">What the lease is for, such as the name of a lock.</param>
 /// <param name="LeaseId">The id of the lease.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sessions.JoinSession")]
-public sealed record JoinSession([property: Id(0)] string Subject, [property: Id(1)] string LeaseId);
+internal sealed record JoinSession([property: Id(0)] string Subject, [property: Id(1)] string LeaseId);
 
 /// <summary>Removes a lease from the session.</summary>
 /// <param name="Subject">What the lease is for.</param>
 /// <param name="LeaseId">The id of the lease.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sessions.LeaveSession")]
-public sealed record LeaveSession([property: Id(0)] string Subject, [property: Id(1)] string LeaseId);
+internal sealed record LeaveSession([property: Id(0)] string Subject, [property: Id(1)] string LeaseId);
 
 /// <summary>Waits for the end of a session.</summary>
 /// <param name="Token">The session's <see cref="SessionReply.Open.Token"/>. If the present one differs, this session has ended.</param>
 /// <param name="Wait">How long to wait, at most 5 s. Zero returns at once.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sessions.WatchSession")]
-public sealed record WatchSession([property: Id(0)] long Token, [property: Id(1)] TimeSpan Wait);
+internal sealed record WatchSession([property: Id(0)] long Token, [property: Id(1)] TimeSpan Wait);
 
 /// <summary>Waits for notes. Does not renew the session.</summary>
 /// <param name="SeenNote">The last note that the owner has seen.</param>
 /// <param name="Wait">How long to wait for another note, at most 5 s.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sessions.ListenToSession")]
-public sealed record ListenToSession([property: Id(0)] long SeenNote, [property: Id(1)] TimeSpan Wait);
+internal sealed record ListenToSession([property: Id(0)] long SeenNote, [property: Id(1)] TimeSpan Wait);
 
 /// <summary>Leaves a note about a lease for the session's owner.</summary>
 /// <param name="Token">The session's <see cref="SessionReply.Open.Token"/>.</param>
@@ -110,7 +110,7 @@ public sealed record ListenToSession([property: Id(0)] long SeenNote, [property:
 /// <param name="Kind">What the owner is to do.</param>
 /// <param name="Reason">The reason, as a text for humans.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Sessions.NoteForSession")]
-public sealed record NoteForSession(
+internal sealed record NoteForSession(
     [property: Id(0)] long Token,
     [property: Id(1)] string Subject,
     [property: Id(2)] string LeaseId,

@@ -2,7 +2,7 @@ namespace Actors.Sessions;
 
 /// <summary>Lists sessions for callers without access to the database: clients and front ends.</summary>
 [Alias("Actors.Sessions.ISessionIndexGrain")]
-public interface ISessionIndexGrain : IGrainWithStringKey
+internal interface ISessionIndexGrain : IGrainWithStringKey
 {
     /// <summary>Returns one page of open sessions, in the byte order of their ids.</summary>
     [Alias("List")]

@@ -3,7 +3,7 @@ using Actors.Leases;
 namespace Actors.Sessions;
 
 /// <summary>The limits of requests to sessions.</summary>
-public static class SessionRules
+internal static class SessionRules
 {
     /// <summary>The longest wait of one call. Callers that wait longer call again.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);

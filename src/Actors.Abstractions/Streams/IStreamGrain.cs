@@ -5,7 +5,7 @@ namespace Actors.Streams;
 
 /// <summary>Appends events that users' own grains publish. The kind of its record is <c>stream/{namespace}</c>.</summary>
 [Alias("Actors.Streams.IStreamGrain")]
-public interface IStreamGrain : IRecordGrain
+internal interface IStreamGrain : IRecordGrain
 {
     /// <summary>Publishes events in one commit, once per request id. Returns the version of the record when they are durable.</summary>
     [Alias("Publish")]
@@ -16,13 +16,13 @@ public interface IStreamGrain : IRecordGrain
 /// <param name="RequestId">Identifies the request over all its attempts.</param>
 /// <param name="Events">The events, at least one.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Streams.PublishEvents")]
-public sealed record PublishEvents([property: Id(0)] string RequestId, [property: Id(1)] ImmutableArray<PublishedEvent> Events);
+internal sealed record PublishEvents([property: Id(0)] string RequestId, [property: Id(1)] ImmutableArray<PublishedEvent> Events);
 
 /// <summary>An event to publish.</summary>
 /// <param name="Type">The type of the event, in kebab case.</param>
 /// <param name="Data">The event's data as JSON text.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Streams.PublishedEvent")]
-public sealed record PublishedEvent([property: Id(0)] string Type, [property: Id(1)] string Data)
+internal sealed record PublishedEvent([property: Id(0)] string Type, [property: Id(1)] string Data)
 {
     /// <summary>The id of the event, which says whether it has an <see cref="Envelope"/>.</summary>
     [Id(2)]

@@ -7,7 +7,7 @@ namespace Actors.Subscriptions;
 /// Passes the events of one subscription to consumers that ask for them. It keeps nothing: if it is lost, the silos offer the events again.
 /// </summary>
 [Alias("Actors.Subscriptions.IPullGrain")]
-public interface IPullGrain : IGrainWithStringKey
+internal interface IPullGrain : IGrainWithStringKey
 {
     /// <summary>Offers an event, and waits a few seconds for its consumer. While the event is <see cref="OfferStatus.Taken"/>, call it again.</summary>
     [Alias("Offer")]
@@ -26,7 +26,7 @@ public interface IPullGrain : IGrainWithStringKey
 /// <param name="Event">The event.</param>
 /// <param name="Timeout">How long a consumer may take to acknowledge it.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.OfferEvent")]
-public sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id(1)] TimeSpan Timeout)
+internal sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id(1)] TimeSpan Timeout)
 {
     /// <summary>The configuration by which the event was read.</summary>
     [Id(2)]
@@ -45,10 +45,10 @@ public sealed record OfferEvent([property: Id(0)] FeedEvent Event, [property: Id
 /// <param name="Status">The status.</param>
 /// <param name="Error">Why it has failed; otherwise null.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.OfferReply")]
-public sealed record OfferReply([property: Id(0)] OfferStatus Status, [property: Id(1)] string? Error = null);
+internal sealed record OfferReply([property: Id(0)] OfferStatus Status, [property: Id(1)] string? Error = null);
 
 /// <summary>The status of an offered event.</summary>
-public enum OfferStatus
+internal enum OfferStatus
 {
     /// <summary>Never returned.</summary>
     Unknown = 0,
@@ -70,13 +70,13 @@ public enum OfferStatus
 /// <param name="Max">The maximum number of events, 1 to 1,000.</param>
 /// <param name="Wait">How long to wait for the first one, 0 to 5 s.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.TakeEvents")]
-public sealed record TakeEvents([property: Id(0)] int Max, [property: Id(1)] TimeSpan Wait);
+internal sealed record TakeEvents([property: Id(0)] int Max, [property: Id(1)] TimeSpan Wait);
 
 /// <summary>Events that a consumer has taken.</summary>
 /// <param name="Events">The events; may be empty.</param>
 /// <param name="Refusal">Why there can be none; otherwise null.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.PulledEvents")]
-public sealed record PulledEvents([property: Id(0)] ImmutableArray<FeedEvent> Events, [property: Id(1)] Refusal? Refusal = null);
+internal sealed record PulledEvents([property: Id(0)] ImmutableArray<FeedEvent> Events, [property: Id(1)] Refusal? Refusal = null);
 
 /// <summary>Acknowledges events.</summary>
 /// <param name="Handled">The ids of the events that were handled.</param>

@@ -8,7 +8,7 @@ namespace Actors.Subscriptions;
 /// <see cref="SubscriptionRules.Lanes"/> lanes, each with one owner at a time.
 /// </summary>
 [Alias("Actors.Subscriptions.ISubscriptionGrain")]
-public interface ISubscriptionGrain : IRecordGrain
+internal interface ISubscriptionGrain : IRecordGrain
 {
     /// <summary>Creates the subscription, unless it exists. Then the selection of events and the destination are replaced.</summary>
     [Alias("Open")]
@@ -56,7 +56,7 @@ public sealed record OpenSubscription([property: Id(0)] EventSelection Events, [
 
 /// <summary>The progress of one lane, from its owner.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.SyncLane")]
-public sealed record SyncLane
+internal sealed record SyncLane
 {
     /// <summary>The number of the lane, from 0.</summary>
     [Id(0)]

@@ -2,7 +2,7 @@ namespace Actors.Subscriptions;
 
 /// <summary>Lists subscriptions for callers without access to the database: clients and front ends.</summary>
 [Alias("Actors.Subscriptions.ISubscriptionIndexGrain")]
-public interface ISubscriptionIndexGrain : IGrainWithStringKey
+internal interface ISubscriptionIndexGrain : IGrainWithStringKey
 {
     /// <summary>Returns one page of subscriptions, ordered by name.</summary>
     [Alias("List")]

@@ -4,7 +4,7 @@ using Actors.Outbound;
 namespace Actors.Subscriptions;
 
 /// <summary>Posts events to webhooks. Only silos have this service, so only they run subscriptions that have a destination.</summary>
-public interface IWebhookSender
+internal interface IWebhookSender
 {
     /// <summary>Posts events in one request, signed with the subscription's key.</summary>
     /// <param name="subscription">The subscription's name.</param>

@@ -5,7 +5,7 @@ using Actors.Security;
 namespace Actors.Subscriptions;
 
 /// <summary>The limits of subscriptions. The client, the HTTP API and the grain use the same.</summary>
-public static class SubscriptionRules
+internal static class SubscriptionRules
 {
     /// <summary>Why a subscription has stopped, or why a dead letter cannot be retried.</summary>
     public const string EventsLost = "Events were deleted before they were handled. Use 'seek' to choose where the subscription continues.";

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace Actors.Leaders;
 
 /// <summary>Metrics of leader services. The meter is "Actors.Leaders.Services".</summary>
-public static class LeaderServiceInstruments
+internal static class LeaderServiceInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Leaders.Services";

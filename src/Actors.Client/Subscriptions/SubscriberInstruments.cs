@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace Actors.Subscriptions;
 
 /// <summary>Metrics of subscribers. The meter is "Actors.Subscribers".</summary>
-public static class SubscriberInstruments
+internal static class SubscriberInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Subscribers";

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Security;
 
 /// <summary>How silos and front ends encrypt their connections and recognize each other. Section <c>Actors:Security:Tls</c>.</summary>
-public sealed class ClusterTlsOptions
+internal sealed class ClusterTlsOptions
 {
     /// <summary>
     /// The PEM file with the certificate of this process, followed by the certificates between it and its authority. It has the name
@@ -25,7 +25,7 @@ public sealed class ClusterTlsOptions
 }
 
 /// <summary>Which connections between the processes of a cluster are encrypted.</summary>
-public enum TlsMode
+internal enum TlsMode
 {
     /// <summary>Not set.</summary>
     Unknown = 0,

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Hosting;
 
 /// <summary>Where the HTTP API listens, how many requests it accepts, and how it stops. Section <c>Actors:Http</c>.</summary>
-public sealed class ActorsHttpOptions
+internal sealed class ActorsHttpOptions
 {
     /// <summary>
     /// The addresses, separated by ';'. Default: those of the application, such as <c>ASPNETCORE_URLS</c>, or else http://127.0.0.1:7400.

@@ -32,7 +32,7 @@ internal static class ActorsLogging
 }
 
 /// <summary>How a process logs to standard output. Section <c>Actors:Logging</c>.</summary>
-public sealed class ActorsLoggingOptions
+internal sealed class ActorsLoggingOptions
 {
     internal const string Json = "Json";
     internal const string Text = "Text";

@@ -8,7 +8,7 @@ namespace Actors.Hosting;
 /// whose images have no curl.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class ReadyProbe
+internal static class ReadyProbe
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
     private static readonly string[] Everywhere = ["*", "+", "0.0.0.0", "[::]"];

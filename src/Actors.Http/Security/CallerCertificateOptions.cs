@@ -1,7 +1,7 @@
 namespace Actors.Security;
 
 /// <summary>Certificates with which callers connect to the API instead of sending a token. Section <c>Actors:Security:Certificates</c>.</summary>
-public sealed class CallerCertificateOptions
+internal sealed class CallerCertificateOptions
 {
     /// <summary>
     /// A file with the certificates, in PEM, of the authorities that issue certificates to callers. A caller's name is the URI name in their certificate, such as

@@ -1,7 +1,7 @@
 namespace Actors.Security;
 
 /// <summary>Somebody else who issues tokens for callers, as JSON Web Tokens (RFC 7519). The section is <c>Actors:Security:Issuers:0</c> and so on.</summary>
-public sealed class IssuerOptions
+internal sealed class IssuerOptions
 {
     /// <summary>The issuer, as in the claim <c>iss</c>, such as "https://login.example.com/realms/main". Required. Default: "".</summary>
     public string Issuer { get; set; } = "";
@@ -32,7 +32,7 @@ public sealed class IssuerOptions
 }
 
 /// <summary>What a caller may do.</summary>
-public sealed class GrantOptions
+internal sealed class GrantOptions
 {
     /// <summary>
     /// The caller: the claim <c>sub</c> of a token, such as "system:serviceaccount:orders:api", or the URI name of a certificate. Required. Default: "".

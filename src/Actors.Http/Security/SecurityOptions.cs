@@ -8,7 +8,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Security;
 
 /// <summary>Who may use the API. The section is <c>Actors:Security</c>.</summary>
-public sealed class SecurityOptions
+internal sealed class SecurityOptions
 {
     internal const int OwnerTokenLengthMin = 32;
 

@@ -6,7 +6,7 @@ namespace Actors.Cluster;
 
 /// <summary>Metrics of the cluster, as a silo sees it. The meter is "Actors.Cluster".</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class ClusterInstruments
+internal static class ClusterInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Cluster";

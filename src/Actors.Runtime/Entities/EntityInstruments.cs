@@ -7,7 +7,7 @@ namespace Actors.Entities;
 
 /// <summary>The metrics of entities, from the meter "Actors.Entities".</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class EntityInstruments
+internal static class EntityInstruments
 {
     public const string MeterName = "Actors.Entities";
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Entities;
 
 /// <summary>Options of entities. Section <c>Actors:Entities</c>.</summary>
-public sealed class EntityOptions
+internal sealed class EntityOptions
 {
     /// <summary>
     /// How long the receipt of a request is kept, unless the request sets its own retention. A repeat within that time gets the stored
@@ -23,7 +23,7 @@ public sealed class EntityOptions
 }
 
 /// <summary>Options of one entity type. Section <c>Actors:Entities:Types:{type}</c>.</summary>
-public sealed class EntityTypeOptions
+internal sealed class EntityTypeOptions
 {
     /// <summary>
     /// The time to live. It applies to an existing entity from its next change. 1 s to 3,650 days. Default: none, entities never expire.

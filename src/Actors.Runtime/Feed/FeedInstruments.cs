@@ -6,7 +6,7 @@ namespace Actors.Feed;
 
 /// <summary>Metrics of the event feed. The meter is "Actors.Feed".</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class FeedInstruments
+internal static class FeedInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Feed";

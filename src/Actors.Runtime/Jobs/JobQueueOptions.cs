@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Jobs;
 
 /// <summary>Options for all jobs of a silo. Section <c>Actors:Jobs</c>.</summary>
-public sealed class JobQueueOptions
+internal sealed class JobQueueOptions
 {
     /// <summary>
     /// How many jobs a silo runs at once, over all classes. A class can always run one job, or as many as it declares with

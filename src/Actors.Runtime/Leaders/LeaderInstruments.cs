@@ -5,7 +5,7 @@ namespace Actors.Leaders;
 
 /// <summary>Metrics of roles. The meter is "Actors.Leaders".</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class LeaderInstruments
+internal static class LeaderInstruments
 {
     public const string MeterName = "Actors.Leaders";
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Leaders;
 
 /// <summary>Options of roles. Section <c>Actors:Leaders</c>.</summary>
-public sealed class LeaderOptions
+internal sealed class LeaderOptions
 {
     /// <summary>
     /// The maximum number of candidates that wait for one role. Further ones are refused with

@@ -7,7 +7,7 @@ namespace Actors.Locks;
 
 /// <summary>The metrics of locks: meter "Actors.Locks".</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class LockInstruments
+internal static class LockInstruments
 {
     public const string MeterName = "Actors.Locks";
 

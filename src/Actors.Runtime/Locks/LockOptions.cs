@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Locks;
 
 /// <summary>Options for locks. Section <c>Actors:Locks</c>.</summary>
-public sealed class LockOptions
+internal sealed class LockOptions
 {
     /// <summary>The maximum number of requests that wait for one lock. More are refused. 1 to 100,000. Default: 1,000.</summary>
     public int WaitersMax { get; set; } = 1000;

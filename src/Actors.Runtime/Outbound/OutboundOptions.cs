@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Outbound;
 
 /// <summary>Options of calls that silos make to addresses that users choose. Section <c>Actors:Outbound</c>.</summary>
-public sealed class OutboundOptions
+internal sealed class OutboundOptions
 {
     /// <summary>
     /// Host names and addresses that silos may call although they are not public, such as "orders.internal". They may also be called without TLS.

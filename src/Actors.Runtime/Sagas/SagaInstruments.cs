@@ -7,7 +7,7 @@ namespace Actors.Sagas;
 
 /// <summary>The metrics of sagas, from the meter "Actors.Sagas". They are tagged by definition.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class SagaInstruments
+internal static class SagaInstruments
 {
     public const string MeterName = "Actors.Sagas";
 

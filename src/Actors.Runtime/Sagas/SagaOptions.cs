@@ -1,7 +1,7 @@
 namespace Actors.Sagas;
 
 /// <summary>Options of sagas. Section <c>Actors:Sagas</c>.</summary>
-public sealed class SagaOptions
+internal sealed class SagaOptions
 {
     /// <summary>
     /// How long after a start or a take-over a sweeper checks whether a silo still executes the saga. A shorter lease resumes sagas sooner

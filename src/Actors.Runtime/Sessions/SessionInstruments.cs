@@ -5,7 +5,7 @@ namespace Actors.Sessions;
 
 /// <summary>The metrics of sessions: meter "Actors.Sessions".</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class SessionInstruments
+internal static class SessionInstruments
 {
     public const string MeterName = "Actors.Sessions";
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Sessions;
 
 /// <summary>Options for sessions. Section <c>Actors:Sessions</c>.</summary>
-public sealed class SessionOptions
+internal sealed class SessionOptions
 {
     /// <summary>
     /// The maximum number of leases that belong to one session. More are refused with <see cref="ActorsErrorCode.TooManyLocks"/>. Each one uses

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace Actors.Subscriptions;
 
 /// <summary>Metrics of subscriptions. The meter is "Actors.Subscriptions".</summary>
-public static class SubscriptionInstruments
+internal static class SubscriptionInstruments
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Actors.Subscriptions";

@@ -6,7 +6,7 @@ namespace Actors.Sweeping;
 
 /// <summary>Metrics of the sweepers. The meter is "Actors.Sweeping".</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class SweepInstruments
+internal static class SweepInstruments
 {
     public const string MeterName = "Actors.Sweeping";
 

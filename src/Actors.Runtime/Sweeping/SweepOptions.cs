@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Sweeping;
 
 /// <summary>Options of the sweepers, which wake the grains of due records. Section <c>Actors:Sweeping</c>.</summary>
-public sealed class SweepOptions
+internal sealed class SweepOptions
 {
     /// <summary>
     /// How often each sweeper looks for due records. Shorter values wake sagas and handle expired leases sooner; longer ones cost less.

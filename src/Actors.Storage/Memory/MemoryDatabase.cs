@@ -6,7 +6,7 @@ namespace Actors.Storage.Memory;
 /// Keeps records in memory. It behaves like the durable databases, except that everything is lost when the process ends. For tests, and
 /// for nodes whose state may be lost.
 /// </summary>
-public sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
+internal sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
 {
     private readonly SlewingTimeProvider _clock;
     private readonly string _id = Guid.NewGuid().ToString("N")[..8];

@@ -4,7 +4,7 @@ using Actors.Storage.Queries;
 namespace Actors.Testing.Storage;
 
 /// <summary>Forwards all calls to another database. Derive from it to change some of them.</summary>
-public abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase, IStoreDriver
+internal abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDatabase, IStoreDriver
 {
     private readonly IStoreDriver _driver = IStoreDriver.Of(inner);
 

@@ -3,7 +3,7 @@ using Actors.Storage;
 namespace Actors.Testing.Storage;
 
 /// <summary>A database with injected faults: commits can fail as on a real network, and reads of receipts can be delayed.</summary>
-public sealed class FaultyDatabase(IRecordDatabase inner, TimeProvider time) : DatabaseDecorator(inner)
+internal sealed class FaultyDatabase(IRecordDatabase inner, TimeProvider time) : DatabaseDecorator(inner)
 {
     /// <summary>Chooses a fault for each commit. Default: none.</summary>
     public Func<IReadOnlyList<RecordWrite>, CommitFault> OnCommit { get; set; } = _ => CommitFault.None;
@@ -36,7 +36,7 @@ public sealed class FaultyDatabase(IRecordDatabase inner, TimeProvider time) : D
 }
 
 /// <summary>What happens to one commit on its way to the database or back.</summary>
-public enum CommitFault
+internal enum CommitFault
 {
     None = 0,
 

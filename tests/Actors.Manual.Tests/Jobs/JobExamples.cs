@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Actors.Jobs;
-using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
@@ -35,7 +34,7 @@ public sealed class JobExamples
         builder.AddActorsServer(actors => actors.AddJob<SendMail>().UsePostgres(connectionString));
 
         Assert.Contains(builder.Services, service => service.ServiceType == typeof(SendMail));
-        Assert.Single(builder.Services, service => service.ServiceType == typeof(IRecordDatabase));
+        Assert.Single(builder.Services, service => service.ServiceType.Name == "IRecordDatabase");
     }
 
     [Fact]

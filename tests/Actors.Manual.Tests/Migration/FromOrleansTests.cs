@@ -1,4 +1,3 @@
-using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -64,14 +63,14 @@ public sealed class FromOrleansTests
     [
         "--urls=http://127.0.0.1:0",
         "--Logging:LogLevel:Default=None",
-        $"--Actors:Silo:Port={LoopbackPorts.Next()}",
-        $"--Actors:Silo:GatewayPort={LoopbackPorts.Next()}",
+        $"--Actors:Silo:Port={FreePorts.Next()}",
+        $"--Actors:Silo:GatewayPort={FreePorts.Next()}",
     ]);
 
     private static async Task AssertLocksAsync(Action<ISiloBuilder> addActors)
     {
         var builder = Host.CreateApplicationBuilder(["--Logging:LogLevel:Default=None"]);
-        builder.UseOrleans(silo => addActors(silo.UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next())));
+        builder.UseOrleans(silo => addActors(silo.UseLocalhostClustering(FreePorts.Next(), FreePorts.Next())));
         builder.Services.AddActorsClient();
         using var host = builder.Build();
         await AssertLocksAsync(host);

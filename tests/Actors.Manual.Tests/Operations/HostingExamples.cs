@@ -1,4 +1,3 @@
-using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
@@ -114,7 +113,7 @@ public sealed class HostingExamples : IDisposable
     }
 
     private static WebApplicationBuilder CreateSiloBuilder()
-        => Applications.CreateBuilder($"--Actors:Silo:Port={LoopbackPorts.Next()}", $"--Actors:Silo:GatewayPort={LoopbackPorts.Next()}");
+        => Applications.CreateBuilder($"--Actors:Silo:Port={FreePorts.Next()}", $"--Actors:Silo:GatewayPort={FreePorts.Next()}");
 
     private static async Task<PostgresServer> StartPostgresAsync()
     {

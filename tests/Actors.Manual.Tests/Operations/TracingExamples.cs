@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Json;
-using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -22,7 +21,7 @@ public sealed class TracingExamples
         await using var database = await PostgresServer.TryStartAsync(Cancel);
         Assert.SkipWhen(database is null, "PostgreSQL is missing. Install it to run this test.");
         var builder = Applications.CreateBuilder(
-            $"--Actors:Silo:Port={LoopbackPorts.Next()}", $"--Actors:Silo:GatewayPort={LoopbackPorts.Next()}");
+            $"--Actors:Silo:Port={FreePorts.Next()}", $"--Actors:Silo:GatewayPort={FreePorts.Next()}");
         builder.AddActorsServer(
             actors => actors.UsePostgres(database.ConnectionString).UsePostgresClustering(database.ConnectionString));
 

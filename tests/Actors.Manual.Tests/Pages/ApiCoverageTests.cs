@@ -56,9 +56,8 @@ public sealed class ApiCoverageTests
         ["Unschedule"] = "timers",
     };
 
-    // Released as public, but only Actors and its own tests call them.
-    private static readonly string[] Plumbing =
-        ["GrainCalls", "DatabaseDecorator", "FaultyDatabase", "LoopbackPorts", "ActorsOptionsExtensions"];
+    // Public constructors take it, but only Actors calls its methods.
+    private static readonly string[] Plumbing = ["GrainCalls"];
 
     private static readonly string[] CalledByTheLanguage =
         ["CompareTo", "Deconstruct", "Dispose", "DisposeAsync", "Equals", "GetHashCode", "ToString"];

@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using Actors.Manual.Tests.Samples.Shared;
-using Actors.Testing;
 using Actors.Tests.Support;
 using Npgsql;
 using Orders;
@@ -59,8 +58,8 @@ public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<O
         ["ConnectionStrings:actors-postgres"] = store,
         ["Actors:Storage:Provider"] = "Postgres",
         ["Actors:Clustering:Provider"] = "Postgres",
-        ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
-        ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
+        ["Actors:Silo:Port"] = $"{FreePorts.Next()}",
+        ["Actors:Silo:GatewayPort"] = $"{FreePorts.Next()}",
     });
 
     /// <summary>Every tenth order is paid too.</summary>

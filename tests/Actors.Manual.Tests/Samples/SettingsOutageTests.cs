@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using Actors.Testing;
 using Actors.Tests.Configuration;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,7 +17,7 @@ public sealed class SettingsOutageTests
     [Fact]
     public async Task While_the_cluster_is_away_the_last_good_settings_stay_and_a_cache_computes_without_its_lock()
     {
-        var port = LoopbackPorts.Next();
+        var port = FreePorts.Next();
         var settings = new Dictionary<string, string> { ["Actors:Silo:GatewayPort"] = $"{port}" };
         await using var node = await NodeProcess.StartSiloAsync(settings, Cancel);
         await PutAsync(node.Http, "Hello");

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Actors.Manual.Tests.Samples.Shared;
-using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -51,8 +50,8 @@ public sealed class SignupsTests(OrdersTests.Postgres postgres) : IClassFixture<
         ["MailService"] = mail,
         ["Actors:Storage:Provider"] = "Postgres",
         ["Actors:Clustering:Provider"] = "Postgres",
-        ["Actors:Silo:Port"] = $"{LoopbackPorts.Next()}",
-        ["Actors:Silo:GatewayPort"] = $"{LoopbackPorts.Next()}",
+        ["Actors:Silo:Port"] = $"{FreePorts.Next()}",
+        ["Actors:Silo:GatewayPort"] = $"{FreePorts.Next()}",
     });
 
     private static async Task SignUpAsync(WebProcess silo, string tenant)
@@ -69,7 +68,7 @@ public sealed class SignupsTests(OrdersTests.Postgres postgres) : IClassFixture<
     private async Task<WebApplication> StartMailServiceAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().UseUrls($"http://127.0.0.1:{LoopbackPorts.Next()}");
+        builder.WebHost.UseKestrelCore().UseUrls($"http://127.0.0.1:{FreePorts.Next()}");
         var service = builder.Build();
         service.Run(http =>
         {

@@ -1,4 +1,4 @@
-using Actors.Testing;
+using Actors.Tests.Support;
 
 namespace Actors.Manual.Tests.Samples;
 
@@ -12,7 +12,7 @@ public sealed class WithProcesses : ICollectionFixture<SingleNode>
 /// <summary>A node with a port for Orleans clients.</summary>
 public sealed class SingleNode : IAsyncLifetime
 {
-    private readonly string _port = $"{LoopbackPorts.Next()}";
+    private readonly string _port = $"{FreePorts.Next()}";
     private ShopNode? _node;
 
     public HttpClient Http => _node!.Http;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Actors.Faults.Telemetry;
-using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -24,7 +24,7 @@ internal sealed class TraceReceiver : IAsyncDisposable
         _application.MapPost("/{service}/Export", ExportAsync);
     }
 
-    internal string Url { get; } = $"http://127.0.0.1:{LoopbackPorts.Next()}";
+    internal string Url { get; } = $"http://127.0.0.1:{FreePorts.Next()}";
 
     internal Task StartAsync() => _application.StartAsync();
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Actors.Entities.Documents;
-using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,7 +17,7 @@ public sealed class SettingsNode : IAsyncLifetime
         _node = builder.AddActorsServer().Build();
     }
 
-    public int Port { get; } = LoopbackPorts.Next();
+    public int Port { get; } = FreePorts.Next();
 
     public ActorsClient Client => _node.Services.GetRequiredService<ActorsClient>();
 

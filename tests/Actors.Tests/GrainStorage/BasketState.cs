@@ -1,5 +1,3 @@
-using Actors.Entities;
-
 namespace Actors.Tests.GrainStorage;
 
 /// <summary>A grain's state with every kind of member that Orleans' own providers keep.</summary>
@@ -21,7 +19,7 @@ public sealed class BasketState
 
     public Food? Food { get; set; }
 
-    public IEntityGrain? Grain { get; set; }
+    public IAlarmGrain? Grain { get; set; }
 
     internal static BasketState Full(IGrainFactory grains) => new()
     {
@@ -32,7 +30,7 @@ public sealed class BasketState
         Abstract = new Circle { Radius = 3 },
         Anything = new Circle { Radius = 4 },
         Food = new Cake { Taste = "sweet" },
-        Grain = grains.GetGrain<IEntityGrain>("stock/apple"),
+        Grain = grains.GetGrain<IAlarmGrain>("apple"),
     };
 }
 

@@ -66,12 +66,12 @@ public sealed class SettingsProperties
         return (options, [.. reader.Validate(null, options).Failures ?? []]);
     }
 
-    public sealed class Root
+    internal sealed class Root
     {
         public IReadOnlyList<Item> Items { get; set; } = [];
     }
 
-    public sealed class Item
+    internal sealed class Item
     {
         public int Count { get; set; }
 

@@ -225,7 +225,7 @@ public sealed partial class DeployTests
     [GeneratedRegex(@"AddActorsOptions<(?<type>\w+), \w+>\(""(?<section>[A-Za-z:]+)""\)")]
     private static partial Regex Options();
 
-    [GeneratedRegex(@"Section <c>(?<section>[A-Za-z:]+)</c>\.\s*</summary>\s+public sealed class (?<type>\w+)")]
+    [GeneratedRegex(@"Section <c>(?<section>[A-Za-z:]+)</c>\.\s*</summary>\s+(public|internal) sealed class (?<type>\w+)")]
     private static partial Regex Documented();
 
     [GeneratedRegex(@"public [^\n({=]*?(?<name>\w+) \{ get; (set|init); \}")]

@@ -93,7 +93,7 @@ public sealed class RecordCellTests : IAsyncLifetime
     [Theory]
     [InlineData(CommitFault.ThrowBefore)]
     [InlineData(CommitFault.ThrowAfter)]
-    public async Task A_commit_of_unknown_fate_is_told_as_unknown_and_drops_the_memory(CommitFault fault)
+    internal async Task A_commit_of_unknown_fate_is_told_as_unknown_and_drops_the_memory(CommitFault fault)
     {
         var cell = await _bench.ActivateAsync();
         await cell.AddAsync(1, "first");

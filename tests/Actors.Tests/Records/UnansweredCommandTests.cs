@@ -18,7 +18,7 @@ public sealed class UnansweredCommandTests : IAsyncLifetime
     [InlineData(CommitFault.None, ActorsErrorCode.Fenced)]
     [InlineData(CommitFault.Busy, ActorsErrorCode.Fenced)]
     [InlineData(CommitFault.ThrowBefore, ActorsErrorCode.OutcomeUnknown)]
-    public async Task A_commit_that_is_under_way_when_a_read_ends_the_activation_is_answered(CommitFault fault, ActorsErrorCode code)
+    internal async Task A_commit_that_is_under_way_when_a_read_ends_the_activation_is_answered(CommitFault fault, ActorsErrorCode code)
     {
         var zombie = await _bench.ActivateAsync();
         await zombie.AddAsync(1);

@@ -10,7 +10,7 @@ public sealed class TwinSpecInMemory(TwinSpecInMemory.Fixture twins) : TwinSpec(
     {
         private readonly MemoryDatabase _database = new(TimeProvider.System);
 
-        protected override Task<IRecordDatabase?> OpenAsync(CancellationToken cancellationToken) => Task.FromResult<IRecordDatabase?>(_database);
+        private protected override Task<IRecordDatabase?> OpenAsync(CancellationToken cancellationToken) => Task.FromResult<IRecordDatabase?>(_database);
 
         protected override ValueTask CloseAsync() => _database.DisposeAsync();
     }

@@ -17,7 +17,7 @@ public sealed class TwinSpecOnPostgres : TwinSpec, IClassFixture<TwinSpecOnPostg
         private readonly List<PostgresDatabase> _databases = [];
         private PostgresServer? _server;
 
-        protected override async Task<IRecordDatabase?> OpenAsync(CancellationToken cancellationToken)
+        private protected override async Task<IRecordDatabase?> OpenAsync(CancellationToken cancellationToken)
         {
             _server ??= await PostgresServer.TryStartAsync(cancellationToken);
             if (_server is null) return null;

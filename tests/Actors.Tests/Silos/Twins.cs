@@ -33,7 +33,7 @@ public abstract class Twins : IAsyncLifetime
     }
 
     /// <summary>One silo's way to the database of both; null if it cannot be had here.</summary>
-    protected abstract Task<IRecordDatabase?> OpenAsync(CancellationToken cancellationToken);
+    private protected abstract Task<IRecordDatabase?> OpenAsync(CancellationToken cancellationToken);
 
     protected abstract ValueTask CloseAsync();
 }

@@ -7,5 +7,5 @@ public sealed class MemoryDatabaseTests : RecordDatabaseSpec
 {
     private readonly MemoryDatabase _database = new(TimeProvider.System);
 
-    protected override Task<IRecordDatabase> OpenAsync() => Task.FromResult<IRecordDatabase>(_database);
+    private protected override Task<IRecordDatabase> OpenAsync() => Task.FromResult<IRecordDatabase>(_database);
 }

@@ -341,7 +341,7 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
         Assert.InRange((long)(await ScalarAsync("select idx_tup_fetch from pg_stat_user_tables where relname = 'receipt'"))!, 0, 1000);
     }
 
-    protected override Task<IRecordDatabase> OpenAsync() => Task.FromResult<IRecordDatabase>(On(_connectionString));
+    private protected override Task<IRecordDatabase> OpenAsync() => Task.FromResult<IRecordDatabase>(On(_connectionString));
 
     private static PostgresDatabase On(string connectionString) => new(new PostgresStorageOptions { ConnectionString = connectionString, ReadConnectionsMax = 2 });
 

@@ -157,7 +157,7 @@ public abstract partial class RecordDatabaseSpec
     [Theory]
     [InlineData(CommitFault.ThrowAfter, true)]
     [InlineData(CommitFault.ThrowBefore, false)]
-    public async Task A_lost_acknowledgement_is_settled_by_the_retry_of_the_request(CommitFault fault, bool written)
+    internal async Task A_lost_acknowledgement_is_settled_by_the_retry_of_the_request(CommitFault fault, bool written)
     {
         var faulty = new FaultyDatabase(Database, TimeProvider.System);
         var store = Over(faulty);
@@ -178,7 +178,7 @@ public abstract partial class RecordDatabaseSpec
     [Theory]
     [InlineData(CommitFault.Duplicate)]
     [InlineData(CommitFault.Delay)]
-    public async Task A_commit_that_arrives_twice_or_late_is_applied_once(CommitFault fault)
+    internal async Task A_commit_that_arrives_twice_or_late_is_applied_once(CommitFault fault)
     {
         var store = Over(new FaultyDatabase(Database, TimeProvider.System) { OnCommit = _ => fault });
         Assert.Equal(WriteResult.Committed, await store.CommitAsync(Insert(Key("a")) with { Events = [new NewEvent("done", "{}")] }));

@@ -12,9 +12,9 @@ public abstract partial class RecordDatabaseSpec : IAsyncLifetime
 
     private readonly List<RecordStore> _stores = [];
 
-    protected IRecordDatabase Database { get; private set; } = null!;
+    private protected IRecordDatabase Database { get; private set; } = null!;
 
-    protected RecordStore Store { get; private set; } = null!;
+    private protected RecordStore Store { get; private set; } = null!;
 
     public virtual async ValueTask InitializeAsync()
     {
@@ -30,9 +30,9 @@ public abstract partial class RecordDatabaseSpec : IAsyncLifetime
     }
 
     /// <summary>The driver over this test's storage. A driver that allows one owner only returns the same object again.</summary>
-    protected abstract Task<IRecordDatabase> OpenAsync();
+    private protected abstract Task<IRecordDatabase> OpenAsync();
 
-    protected RecordStore Over(IRecordDatabase database)
+    private protected RecordStore Over(IRecordDatabase database)
     {
         var store = new RecordStore([database], new RecordStoreOptions(), TimeProvider.System);
         _stores.Add(store);
@@ -40,29 +40,29 @@ public abstract partial class RecordDatabaseSpec : IAsyncLifetime
     }
 
     /// <summary>A second writer over the same storage, as another silo is.</summary>
-    protected async Task<RecordStore> AnotherAsync()
+    private protected async Task<RecordStore> AnotherAsync()
     {
         var database = await OpenAsync();
         await database.MigrateAsync(SlotRange.All, Cancel);
         return Over(database);
     }
 
-    protected static RecordKey Key(string key) => RecordKey.Create(Kind, key);
+    private protected static RecordKey Key(string key) => RecordKey.Create(Kind, key);
 
-    protected static RecordWrite Insert(RecordKey key, long floor = 0, string state = "{}")
+    private protected static RecordWrite Insert(RecordKey key, long floor = 0, string state = "{}")
         => new() { Key = key, Action = WriteAction.Insert, ExpectedVersion = floor, State = state };
 
-    protected static RecordWrite Update(RecordKey key, long version, string state = "{}")
+    private protected static RecordWrite Update(RecordKey key, long version, string state = "{}")
         => new() { Key = key, Action = WriteAction.Update, ExpectedVersion = version, State = state };
 
-    protected static RecordWrite Delete(RecordKey key, long version)
+    private protected static RecordWrite Delete(RecordKey key, long version)
         => new() { Key = key, Action = WriteAction.Delete, ExpectedVersion = version };
 
-    protected static NewReceipt Receipt(string requestId, string reply = "{}")
+    private protected static NewReceipt Receipt(string requestId, string reply = "{}")
         => new(requestId, new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), reply, TimeSpan.FromHours(1));
 
-    protected async Task<RecordSnapshot> ReadAsync(RecordKey key) => await Store.ReadAsync(key, Cancel);
+    private protected async Task<RecordSnapshot> ReadAsync(RecordKey key) => await Store.ReadAsync(key, Cancel);
 
-    protected async Task CommitAsync(params RecordWrite[] writes)
+    private protected async Task CommitAsync(params RecordWrite[] writes)
         => Assert.All(await Task.WhenAll(writes.Select(Store.CommitAsync)), result => Assert.Equal(WriteResult.Committed, result));
 }

@@ -80,7 +80,7 @@ public sealed class SqliteDatabaseTests : RecordDatabaseSpec
         foreach (var file in Directory.GetFiles(folder)) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
     }
 
-    protected override Task<IRecordDatabase> OpenAsync() => Task.FromResult<IRecordDatabase>(_database);
+    private protected override Task<IRecordDatabase> OpenAsync() => Task.FromResult<IRecordDatabase>(_database);
 
     private SqliteDatabase On(string path) => new(new SqliteStorageOptions { Path = _folder.Combine(path) }, TimeProvider.System);
 }

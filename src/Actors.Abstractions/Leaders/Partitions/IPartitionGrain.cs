@@ -8,7 +8,7 @@ namespace Actors.Leaders.Partitions;
 /// A partition group: its members and the owner of every partition. The record kind is "partition-group", the key is the group's name.
 /// </summary>
 [Alias("Actors.Leaders.Partitions.IPartitionGrain")]
-public interface IPartitionGrain : IRecordGrain
+internal interface IPartitionGrain : IRecordGrain
 {
     /// <summary>Joins, or renews the member's lease and with it all its partitions. Idempotent.</summary>
     [Alias("Heartbeat")]
@@ -88,7 +88,7 @@ public sealed record MemberHeartbeat
 
 /// <summary>Leaves a partition group.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Leaders.Partitions.LeaveGroup")]
-public sealed record LeaveGroup
+internal sealed record LeaveGroup
 {
     /// <summary>The member id. The member must have stopped its work.</summary>
     [Id(0)]
@@ -101,7 +101,7 @@ public sealed record LeaveGroup
 
 /// <summary>Waits for a change of a partition group.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Leaders.Partitions.ObserveGroup")]
-public sealed record ObserveGroup
+internal sealed record ObserveGroup
 {
     /// <summary>The longest <see cref="Wait"/> of one call. To wait longer, call again.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);

@@ -2,7 +2,7 @@ namespace Actors.Leaders.Partitions;
 
 /// <summary>Lists partition groups for callers without access to the database: clients and front ends.</summary>
 [Alias("Actors.Leaders.Partitions.IPartitionIndexGrain")]
-public interface IPartitionIndexGrain : IGrainWithStringKey
+internal interface IPartitionIndexGrain : IGrainWithStringKey
 {
     /// <summary>Returns one page of groups, in the byte order of their names.</summary>
     [Alias("List")]

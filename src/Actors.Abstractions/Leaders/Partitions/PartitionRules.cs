@@ -3,7 +3,7 @@ using Actors.Leases;
 namespace Actors.Leaders.Partitions;
 
 /// <summary>The limits of partition groups. The client, the HTTP API and the grain use the same.</summary>
-public static class PartitionRules
+internal static class PartitionRules
 {
     /// <summary>The maximum number of partitions of a group. They are all in one record.</summary>
     public const int PartitionsMax = 1024;

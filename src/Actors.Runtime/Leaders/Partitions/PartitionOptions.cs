@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Actors.Leaders.Partitions;
 
 /// <summary>Options of partition groups. Section <c>Actors:Leaders:Partitions</c>.</summary>
-public sealed class PartitionOptions
+internal sealed class PartitionOptions
 {
     /// <summary>
     /// How long to wait after members have joined or left before the partitions are rebalanced, for all changes together. Longer values

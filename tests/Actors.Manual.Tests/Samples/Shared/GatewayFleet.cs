@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -13,8 +12,8 @@ internal sealed class GatewayFleet : IAsyncDisposable
 {
     internal const string Document = "/v1/entities/document/routes";
 
-    private readonly int _stable = LoopbackPorts.Next();
-    private readonly int _canary = LoopbackPorts.Next();
+    private readonly int _stable = FreePorts.Next();
+    private readonly int _canary = FreePorts.Next();
     private readonly WebApplication _services;
     private volatile bool _isCanaryBroken;
 

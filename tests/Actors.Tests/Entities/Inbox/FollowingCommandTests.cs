@@ -29,7 +29,7 @@ public sealed class FollowingCommandTests(TillHost node) : IClassFixture<TillHos
     [Theory]
     [InlineData(CommitFault.ThrowBefore)]
     [InlineData(CommitFault.ThrowAfter)]
-    public async Task Commands_whose_shared_write_is_in_doubt_are_executed_once(CommitFault fault)
+    internal async Task Commands_whose_shared_write_is_in_doubt_are_executed_once(CommitFault fault)
     {
         Disturb(number => number == 2 ? fault : CommitFault.None);
 
