@@ -50,10 +50,6 @@ internal static class FenceFunction
                     ) > ((held ->> 'sessionToken')::bigint, false))
         """;
 
-    /// <summary>Whether an earlier release has defined the function.</summary>
-    internal const string IsOutdated =
-        "select strpos(prosrc, 'endedAt') = 0 from pg_proc where oid = to_regprocedure('actors.check_fence(text, bigint)')";
-
     /// <summary>Stores which locks the database has, and which databases have the others.</summary>
     internal static NpgsqlBatchCommand[] Describe(UnitSet held, IEnumerable<string> others) =>
     [

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Actors.Entities;
 using Actors.Records;
 using Actors.Schedules;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Erasure;
 
@@ -33,10 +33,6 @@ internal static class PurgedRuns
     private static bool Quotes(ScheduleState state, ScheduleRun run, ImmutableArray<PurgeTarget> records)
     {
         if (run.Detail is null or RefusalQuotes.Purged) return false;
-        if (RefusalQuotes.Quotes(run.Detail, records)) return true;
-
-        // The messages that 0.3.0 has stored do not name their entity.
-        return state.Schedule.Target is { EntityType: { } type, EntityId: { } id }
-            && records.Contains(new PurgeTarget(EntityAttribute.KindOf(type), id));
+        return RefusalQuotes.Quotes(run.Detail, records) || LegacySchedules.MayQuote(state, records);
     }
 }

@@ -1,5 +1,6 @@
 using Actors.Hosting;
 using Actors.Storage.Queries;
+using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
@@ -200,9 +201,9 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
     public async Task<DatabaseUsage?> MeasureAsync(CancellationToken cancellationToken)
         => await Usage.MeasureAsync(cancellationToken).ConfigureAwait(false);
 
-    /// <inheritdoc cref="RecoveryWrites.UpdateFenceAsync"/>
+    /// <inheritdoc cref="OutdatedFence"/>
     internal Task UpdateFenceAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-        => _writes.UpdateFenceAsync(connection, cancellationToken);
+        => OutdatedFence.ReplaceAsync(connection, _writes, cancellationToken);
 
     public Exception Refuse(string message, bool isTransient = false) => new ActorsSetupException(message) { IsTransient = isTransient };
 

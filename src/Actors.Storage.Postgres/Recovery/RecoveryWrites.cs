@@ -72,26 +72,6 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Replaces a <c>check_fence</c> of an earlier release, which accepts the leases of ended sessions.</summary>
-    internal async Task UpdateFenceAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-    {
-        if (await Sql.ScalarAsync(connection, FenceFunction.IsOutdated, cancellationToken).ConfigureAwait(false) is not true) return;
-        const string consequence = "check_fence can accept the leases of ended sessions";
-        try
-        {
-            var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
-            await using var ending = transaction.ConfigureAwait(false);
-            await Sql.ScalarAsync(connection, TakeTurn, cancellationToken).ConfigureAwait(false);
-            await TryAlterAsync(connection, FenceFunction.Replace, consequence, "Start a silo once as its owner.", cancellationToken)
-                .ConfigureAwait(false);
-            await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.DiskFull)
-        {
-            LogNotAltered(place, exception.MessageText, consequence, "The next start of a silo tries again.");
-        }
-    }
-
     // Not "on conflict do update": that leaves xmax set in the new row, and CommitGate.TryEnter would always fail.
     private static async Task SetStampAsync(NpgsqlConnection connection, ServerStamp stamp, CancellationToken cancellationToken)
     {
@@ -158,7 +138,7 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
     private Task TryAlterAsync(NpgsqlConnection connection, string sql, string consequence, CancellationToken cancellationToken)
         => TryAlterAsync(connection, sql, consequence, "To correct this, run 'actors store restored' as its owner.", cancellationToken);
 
-    private async Task TryAlterAsync(
+    internal async Task TryAlterAsync(
         NpgsqlConnection connection, string sql, string consequence, string remedy, CancellationToken cancellationToken)
     {
         try
@@ -169,9 +149,12 @@ internal sealed partial class RecoveryWrites(string place, TimeSpan halfSentAge,
             when (exception.SqlState is PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.LockNotAvailable)
         {
             await Sql.ScalarAsync(connection, "rollback to savepoint altering", cancellationToken).ConfigureAwait(false);
-            LogNotAltered(place, exception.MessageText, consequence, remedy);
+            ReportNotAltered(exception, consequence, remedy);
         }
     }
+
+    internal void ReportNotAltered(PostgresException fault, string consequence, string remedy)
+        => LogNotAltered(place, fault.MessageText, consequence, remedy);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

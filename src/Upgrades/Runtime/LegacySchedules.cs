@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using Actors.Entities;
+using Actors.Erasure;
 using Actors.Schedules;
 
 namespace Actors.Upgrades;
@@ -22,4 +25,9 @@ internal static class LegacySchedules
         var isNearest = timetable.After(stored - (next - stored) - Second) == next;
         return isNearest ? state.MoveTo(next, timetable) : state;
     }
+
+    /// <summary>Whether a purge must remove the messages of its runs. Those that 0.3.0 has stored do not name their entity.</summary>
+    internal static bool MayQuote(ScheduleState state, ImmutableArray<PurgeTarget> records)
+        => state.Schedule.Target is { EntityType: { } type, EntityId: { } id }
+            && records.Contains(new PurgeTarget(EntityAttribute.KindOf(type), id));
 }

@@ -113,11 +113,6 @@ silo{{ if .Values.front.image }} client{{ end }}
 {{- range $name, $key := include "actors.secretSettings" . | fromJson }}
 - name: {{ printf "%s_FILE" $name | quote }}
   value: {{ printf "/run/secrets/actors/%s" $key | quote }}
-{{- /* A host with the packages of 0.3.0 or earlier reads only the name with a hyphen. */}}
-{{- if hasPrefix "ConnectionStrings__actors_" $name }}
-- name: {{ printf "%s_FILE" (replace "actors_" "actors-" $name) | quote }}
-  value: {{ printf "/run/secrets/actors/%s" $key | quote }}
-{{- end }}
 {{- end }}
 {{- end }}
 

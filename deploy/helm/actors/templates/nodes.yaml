@@ -58,7 +58,7 @@ spec:
       automountServiceAccountToken: {{ $.Values.automountServiceAccountToken }}
       # On Arm, process 1 cannot abort itself, as a silo that was declared dead must.
       shareProcessNamespace: true
-      # The program's time to stop, 5 s for preStop, and a margin. A program of 0.6.0 or earlier has 120 s whatever the setting is.
+      # The program's time to stop, 5 s for preStop, and a margin. Its own default is 120 s.
       terminationGracePeriodSeconds: {{ add (max 120 (include "actors.chosenShutdown" $)) 30 }}
       # Counts only the pods of one version, and only the nodes that can take them.
       topologySpreadConstraints:
