@@ -16,7 +16,7 @@ public sealed class LockSizeTests
         await using var host = await ActorsTestHost.StartAsync(
             silo: silo => silo.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = Eventually.DefaultTimeout));
         var grain = host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, LockNode.Name());
-        var emoji = string.Concat(Enumerable.Repeat("\U0001F600", 128));
+        var emoji = string.Concat(Enumerable.Repeat("\U0001F600", 127));
         var request = new AcquireLock
         {
             RequestId = "first",

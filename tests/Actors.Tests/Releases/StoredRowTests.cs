@@ -79,7 +79,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         Assert.All(pages.SelectMany(rows => rows), row =>
         {
             var type = States[row.Key.Kind.Split('/')[0]];
-            var json = RowFormats.Unwrap(row, latestFormat: 5);
+            var json = RowFormats.Unwrap(row, latestFormat: 6);
             var written = RecordTypes.Write(JsonSerializer.Deserialize(json, type, StateJson.Options)!);
             Assert.Empty(JsonPattern.Differences(JsonNode.Parse(row.State), JsonNode.Parse(written)));
         });
