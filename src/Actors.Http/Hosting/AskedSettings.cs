@@ -44,6 +44,10 @@ internal sealed class AskedSettings : ConfigurationProvider, IConfigurationSourc
     /// <summary>Returns a name without its separators and in upper case, so that its spellings can be compared.</summary>
     internal static string Letters(string name) => string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToUpperInvariant();
 
+    /// <summary>Whether a name can be a misspelling of another: at most half of what follows "Actors" differs.</summary>
+    internal static bool IsNear(string name, string other)
+        => Distance(Letters(name), Letters(other)) * 2 <= Letters(name).Length - "Actors".Length;
+
     private static bool IsOurs(string key) => key.StartsWith("Actors:", StringComparison.OrdinalIgnoreCase)
         || SettingNames.Respell(key).StartsWith("ConnectionStrings:actors_", StringComparison.OrdinalIgnoreCase);
 

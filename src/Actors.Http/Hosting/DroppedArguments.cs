@@ -30,15 +30,16 @@ internal sealed partial class DroppedArguments(ConfigurationManager configuratio
         foreach (var match in source.Args.Select(argument => Setting().Match(argument)).Where(match => match.Success))
         {
             var key = match.Groups["key"].Value;
+            if (parsed.TryGet(key, out _)) continue;
 
-            // An application can read its arguments itself, and pass them on.
+            // An application can read its arguments itself, and pass them on. This read makes the name a known one, so it comes last.
             var value = configuration[key];
             var isPassedOn = value is { Length: > 0 } && source.Args.Any(argument => argument.EndsWith(value, StringComparison.Ordinal));
-            if (!parsed.TryGet(key, out _) && !isPassedOn) yield return key;
+            if (!isPassedOn) yield return key;
         }
     }
 
     // Word processors turn hyphens into dashes. A word such as actors:list is a command of the application.
-    [GeneratedRegex(@"^(?!actors:\w+$)[/\p{Pd}]*(?<key>(?i:Actors(:|__)|ConnectionStrings(:|__)actors[-_])[\w:.-]+)")]
+    [GeneratedRegex(@"^(?!actors:\w+$)[\s/\p{Pd}]*(?<key>(?i:Actors(:|__)|ConnectionStrings(:|__)actors[-_])[\w:.-]+)")]
     private static partial Regex Setting();
 }

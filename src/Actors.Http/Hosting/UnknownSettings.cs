@@ -18,7 +18,8 @@ internal sealed partial class UnknownSettings(
             var variable = nearest.Replace(":", "__", StringComparison.Ordinal);
             if (SettingsFiles.IsPath(setting)) LogNoVariable(setting, "The suffix _FILE");
             else if (setting.Equals(variable, StringComparison.OrdinalIgnoreCase)) LogNoVariable(setting, $"Write {nearest}: '__' for ':'");
-            else LogUnknown(setting, nearest, variable);
+            else if (AskedSettings.IsNear(setting, nearest)) LogMisspelt(setting, nearest, variable);
+            else LogUnknown(setting);
         }
 
         foreach (var setting in asked.FindGarbled(configuration)) LogGarbled(setting);
@@ -26,7 +27,10 @@ internal sealed partial class UnknownSettings(
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Unknown setting {Setting}. It has no effect. Did you mean {Nearest} ({Variable})?")]
-    private partial void LogUnknown(string setting, string nearest, string variable);
+    private partial void LogMisspelt(string setting, string nearest, string variable);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Unknown setting {Setting}. It has no effect. Remove it, or correct its name.")]
+    private partial void LogUnknown(string setting);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Only silos read these settings: {Settings}.")]
     private partial void LogLeftToSilos(IEnumerable<string> settings);

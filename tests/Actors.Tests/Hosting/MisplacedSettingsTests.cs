@@ -15,6 +15,7 @@ public sealed class MisplacedSettingsTests
     [InlineData("actors:security:ownertokenfile canary", "actors:security:ownertokenfile")]
     [InlineData("\u2013Actors:Security:OwnerTokenFile=canary", "Actors:Security:OwnerTokenFile")]
     [InlineData("--verbose --Actors:Storage:SecretKeys:0 canary", "Actors:Storage:SecretKeys:0")]
+    [InlineData("\t--Actors:Security:OwnerTokenFile=canary", "Actors:Security:OwnerTokenFile")]
     [InlineData("--verbose --Actors:ClusterId=one", "Actors:ClusterId")]
     [InlineData("Actors:ClusterId one", "Actors:ClusterId")]
     public async Task A_dropped_argument_stops_the_start(string line, string name)
@@ -23,6 +24,22 @@ public sealed class MisplacedSettingsTests
         var fault = Assert.Single(settings.Faults);
         Assert.StartsWith($"The argument {name} has no effect.", fault, StringComparison.Ordinal);
         Assert.DoesNotContain("canary", fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_misspelt_argument_for_a_key_stops_the_start()
+    {
+        await using var settings = await TestSettings.CheckArgumentsAsync($"--Actors:Storage:SecretKey={Key}");
+        Assert.Contains(KeyName, Assert.Single(settings.Faults), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--Actors:Locks:WaiterMax=5", "Did you mean Actors:Locks:WaitersMax (Actors__Locks__WaitersMax)?")]
+    [InlineData("--Actors:Defaults=0.6", "Remove it, or correct its name.")]
+    public async Task An_unknown_argument_gets_a_hint_only_if_a_setting_is_near(string line, string advice)
+    {
+        await using var settings = await TestSettings.CheckArgumentsAsync(line);
+        Assert.EndsWith(advice, Assert.Single(settings.Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
