@@ -190,7 +190,7 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
             actors job retry errand c-1 --input '{"plan":"work"}'
             actors job retry-all; echo "no filter: $?"
             actors job retry-all --name errand --prefix c-
-            actors job enqueue errand c-4 --delay 2h --tags 'one two'
+            actors job enqueue errand c-4 '{}' --delay 2h --tags 'one two'
             actors job cancel errand c-4
             """);
 
