@@ -98,6 +98,6 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
         await RestoreCommand.RunAsync(backup, target.Location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
 
         var recording = Recording.Read(Recordings.PathOf(release, shape.Stories));
-        await RecordedSilo.PlayAsync(target.Databases, recording.Where(story => !story.HasLease));
+        await RecordedSilo.PlayAsync(target.Databases, RestoredStories.Of(recording));
     }
 }
