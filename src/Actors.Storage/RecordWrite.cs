@@ -32,8 +32,8 @@ internal sealed record RecordWrite
     /// </summary>
     public required long ExpectedVersion { get; init; }
 
-    /// <summary>By how much the version increases, at least 1. A write that issues n fencing tokens increases it by n.</summary>
-    public int VersionStep { get; init; } = 1;
+    /// <summary>By how much the version increases, at least 1. A write that issues a fencing token raises it at least to that.</summary>
+    public long VersionStep { get; init; } = 1;
 
     /// <summary>
     /// The epoch in which the write was decided. The new version is above it, and the write conflicts in any other epoch. Null: recoveries

@@ -67,7 +67,7 @@ backup:
 restore:
   # The backup's name, such as 2026-03-01T030000Z. Pass it with --set, because no silo, front end or backup runs while it is set.
   from: ""
-  # More options of 'actors store restore', such as [--hold, 10m]. It always has --paused.
+  # More options of 'actors store restore', such as [--hold, 10m].
   args: []
 
 tls:

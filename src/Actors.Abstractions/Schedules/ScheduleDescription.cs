@@ -47,9 +47,8 @@ public sealed record ScheduleDescription
     public ActorsContext? Context { get; init; }
 
     /// <summary>
-    /// Whether <c>AddSchedule</c> has stored it, and no running silo registers it any more. It still runs. Delete it, or put it to keep it.
+    /// Whether <c>AddSchedule</c> has stored it, and no running silo registers it. It does not run then. Delete it, or put it to keep it.
     /// </summary>
-    /// <remarks>In a cluster, this becomes true after 5 minutes without such a silo.</remarks>
     [Id(10)]
     public bool IsOrphaned { get; init; }
 }

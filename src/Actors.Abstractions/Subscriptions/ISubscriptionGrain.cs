@@ -115,7 +115,9 @@ public sealed record ActOnSubscription
     [Id(2)]
     public long? IfVersion { get; init; }
 
-    /// <summary>For <see cref="SubscriptionVerb.Seek"/>: where to continue, as <see cref="Feed.ReadFeed.After"/>.</summary>
+    /// <summary>
+    /// Required for <see cref="SubscriptionVerb.Seek"/>: a time, a cursor, "" for the oldest event, or "next" to skip all stored events.
+    /// </summary>
     [Id(3)]
     public string? To { get; init; }
 

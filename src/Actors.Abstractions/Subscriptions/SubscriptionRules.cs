@@ -10,6 +10,12 @@ internal static class SubscriptionRules
     /// <summary>Why a subscription has stopped, or why a dead letter cannot be retried.</summary>
     public const string EventsLost = "Events were deleted before they were handled. Use 'seek' to choose where the subscription continues.";
 
+    /// <summary>The position of a seek that skips all stored events.</summary>
+    internal const string NextEvent = "next";
+
+    private const string SeekWithoutPosition = "A seek needs a position. Set 'to' to a time, to the cursor of an event, to \"\" for the "
+        + $"oldest event that is kept, or to \"{NextEvent}\" to give up all stored events.";
+
     /// <summary>The number of lanes into which the keys of every subscription are divided. So at most as many processes share the work.</summary>
     public const int Lanes = 8;
 
@@ -91,6 +97,7 @@ internal static class SubscriptionRules
         ArgumentNullException.ThrowIfNull(command);
         if (command.Reason is { Length: > ReasonLengthMax }) return Invalid($"The reason has {command.Reason.Length} characters. Use at most {ReasonLengthMax}.");
         if (command.Verb == SubscriptionVerb.Unknown || !Enum.IsDefined(command.Verb)) return Invalid("Unknown action. Use pause, resume, seek, retry or skip.");
+        if (command is { Verb: SubscriptionVerb.Seek, To: null }) return Invalid(SeekWithoutPosition);
         return command.Verb == SubscriptionVerb.Skip && command.EventId is null
             ? Invalid("The event to skip is missing. Use the 'id' of a failed event.")
             : null;

@@ -8,6 +8,10 @@ internal static class Catalog
     private static readonly Part Prefix = new(Query, "prefix", "Only names that begin with this.");
     private static readonly Part Tag = new(Query, "tag", "Only those with this tag.");
     private static readonly Part Reason = new(Text, "reason", "Why, for the others.") { Required = true };
+    private static readonly Part SeekTarget = new(
+        Text, "to", "A time, the cursor of an event, '' for the oldest event that is kept, or 'next' to skip all stored events.")
+    { Required = true };
+
     private static readonly Part Why = new(Text, "reason", "Why, for the history.");
     private static readonly Part Term = new(IfMatch, "term", "The term that you want to end. [default: the current one]") { Current = "term" };
     private static readonly Part Version = new(IfMatch, "version", "Only if this is still the version.");
@@ -139,7 +143,7 @@ internal static class Catalog
             new("pause", "Handles no more events until it is resumed. They are kept.", "POST /subscriptions/{NAME}/actions/pause", Why, Version),
             new("resume", "Continues after a pause.", "POST /subscriptions/{NAME}/actions/resume", Why, Version),
             new("seek", "Continues at another position. Earlier events are never delivered, including those that wait or have failed.",
-                "POST /subscriptions/{NAME}/actions/seek", SeekTarget.Part, Why, Version),
+                "POST /subscriptions/{NAME}/actions/seek", SeekTarget, Why, Version),
             new("retry", "Tries failed events again.", "POST /subscriptions/{NAME}/actions/retry", new(Text, "event", "The id of one failed event. [default: all]"), Why, Version),
             new("skip", "Gives up a failed event, and continues with those behind it.", "POST /subscriptions/{NAME}/actions/skip",
                 new(Text, "event", "The id of the failed event.") { Required = true }, Why, Version),

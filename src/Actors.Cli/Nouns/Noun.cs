@@ -71,12 +71,6 @@ internal sealed record Part(Place Place, string Option, string Description, stri
 
     /// <summary>The member of the thing that is used without the option, such as the current token.</summary>
     internal string? Current { get; init; }
-
-    /// <summary>Gets the thing, and returns why the option cannot be left out; null if it can.</summary>
-    internal Func<JsonNode, string?>? FindNeed { get; init; }
-
-    /// <summary>The value that asks for the server's default, and so is not sent.</summary>
-    internal string? DefaultWord { get; init; }
 }
 
 /// <summary>The places in a request.</summary>

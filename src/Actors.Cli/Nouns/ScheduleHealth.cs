@@ -49,7 +49,7 @@ internal static class ScheduleHealth
 
     private static Finding ExplainOrphan(JsonNode schedule) => new(
         Alert.ScheduleOrphaned,
-        $"No running silo registers the schedule '{schedule["name"]}' any more, but it still exists.",
+        $"No running silo registers the schedule '{schedule["name"]}' any more, so it does not run.",
         $"If you have removed its AddSchedule, delete it: {Shell.Command("actors schedule delete", $"{schedule["name"]}")}");
 
     private static Finding ExplainTimes(JsonNode schedule) => new(

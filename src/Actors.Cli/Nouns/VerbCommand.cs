@@ -136,14 +136,13 @@ internal sealed partial class VerbCommand
         foreach (var (part, option) in _options)
         {
             var value = parsed.GetValue(option);
-            if (value is null && (part.Current is not null || part.FindNeed is not null))
+            if (value is null && part.Current is { } current)
             {
                 thing ??= (await api.ReadAsync(new ApiRequest(HttpMethod.Get, Fill(_noun.Get!.Path, ValueOf)), cancellationToken).ConfigureAwait(false)).With(_noun.Keys[0].Member);
-                if (part.FindNeed?.Invoke(thing) is { } need) throw new UsageException(need);
-                if (part.Current is { } current) value = Current(thing, part, current);
+                value = Current(thing, part, current);
             }
 
-            if (value is null || value == part.DefaultWord) continue;
+            if (value is null) continue;
             var member = part.Member ?? part.Option;
             if (part.Place == Place.Query) request = request.With(member, value);
             else if (part.Place == Place.IfMatch) request = request.WithHeader("If-Match", ToTag(part, value));

@@ -6,20 +6,21 @@ using Actors.Storage.Sqlite.Backups;
 
 namespace Actors.Cli.Store;
 
-/// <summary>Makes a restored store safe to use. It would create a missing store, so callers check first that there is one.</summary>
+/// <summary>
+/// Makes a restored store safe to use, and leaves it paused. It would create a missing store, so callers check first that there is one.
+/// </summary>
 /// <param name="Hold">How long no lease is granted; null for the silos' setting.</param>
 /// <param name="Above">A number above all that were issued; null to rely on the clock.</param>
-/// <param name="Pauses">Whether nothing may act until 'actors store resume'. Callers mark PostgreSQL's databases themselves.</param>
-internal sealed record Recovery(TimeSpan? Hold = null, long? Above = null, bool Pauses = false)
+internal sealed record Recovery(TimeSpan? Hold = null, long? Above = null)
 {
     /// <summary>Returns the new epoch.</summary>
     internal Task<long> RunAsync(string sqlitePath, IProgress<StoreProgress> progress)
     {
-        if (Pauses) SqlitePause.Mark(sqlitePath);
+        SqlitePause.Mark(sqlitePath);
         return RunAsync([new SqliteDatabase(new SqliteStorageOptions { Path = sqlitePath }, TimeProvider.System)], progress);
     }
 
-    /// <summary>Returns the new epoch.</summary>
+    /// <summary>Returns the new epoch. The caller has marked the databases as paused.</summary>
     internal Task<long> RunAsync(IReadOnlyList<PostgresStorageOptions> databases, IProgress<StoreProgress> progress)
         => RunAsync([.. databases.Select(IRecordDatabase (database) => new PostgresDatabase(database))], progress);
 
@@ -28,13 +29,7 @@ internal sealed record Recovery(TimeSpan? Hold = null, long? Above = null, bool 
         progress.Report(new StoreProgress("Raising tokens and versions, and ending old leases"));
         await using var store = new RecordStore(databases, new RecordStoreOptions(), TimeProvider.System);
         var epoch = await store.RecoverAsync(Hold, Above, CancellationToken.None);
-
-        // Also without the option, if the backup was paused, or an earlier run had it.
-        if (store.HoldLeft(epoch) == StoreRecovery.Endless)
-        {
-            progress.Report(new StoreProgress("The store is paused. Start the silos, then run 'actors store resume --dry-run'"));
-        }
-
+        progress.Report(new StoreProgress("The store is paused. Start the silos, then run 'actors store resume --dry-run'"));
         return epoch;
     }
 }

@@ -20,14 +20,8 @@ internal sealed class RecoveryOptions
         CustomParser = ParseNumber,
     };
 
-    private readonly Option<bool> _paused = new("--paused")
-    {
-        Description = "Hold timers, schedules, sagas, deliveries and leases until 'actors store resume'. Reads and writes work.",
-    };
-
     internal RecoveryOptions(Command command)
     {
-        command.Add(_paused);
         command.Add(_hold);
         command.Add(_above);
     }
@@ -37,7 +31,7 @@ internal sealed class RecoveryOptions
         var (hold, above) = (parsed.GetValue(_hold), parsed.GetValue(_above));
         if (hold < TimeSpan.Zero || hold > HoldMax) throw new UsageException("--hold is out of range. Use a time from 0s to 24h.");
         if (above is < 1 or > Storage.Epochs.Max) throw new UsageException($"--above is out of range. Use 1 to {Storage.Epochs.Max}.");
-        return new Recovery(hold, above, parsed.GetValue(_paused));
+        return new Recovery(hold, above);
     }
 
     private static long? ParseNumber(ArgumentResult result)

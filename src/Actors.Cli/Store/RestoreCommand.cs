@@ -12,7 +12,8 @@ internal static class RestoreCommand
     internal static Command Create(GlobalOptions global)
     {
         var folder = new Argument<string>("DIR") { Description = "The folder of the backup." };
-        var command = new Command("restore", "Restores a backup into an empty folder or empty databases. Stop the silos first.") { folder };
+        const string Description = "Restores a backup into an empty folder or empty databases, paused. Stop the silos first.";
+        var command = new Command("restore", Description) { folder };
         var location = new LocationOptions(command);
         var options = new RecoveryOptions(command);
         command.SetDirectAction(global, async (parsed, progress) =>
@@ -79,7 +80,7 @@ internal static class RestoreCommand
             restore.Load(index, backup.DumpOf(index), rows => progress.Report(new StoreProgress(step, $"{rows:N0} rows")));
         }
 
-        if (recovery.Pauses) restore.Pause();
+        restore.Pause();
         restore.Open();
         return await recovery.RunAsync(databases, progress);
     }

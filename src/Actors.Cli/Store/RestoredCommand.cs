@@ -11,7 +11,7 @@ internal static class RestoredCommand
 {
     internal static Command Create(GlobalOptions global)
     {
-        var command = new Command("restored", "Run this after a restore by other tools, so that no token repeats and old leases end.");
+        var command = new Command("restored", "Run this after a restore by other tools, so that old leases end. It pauses the store.");
         var location = new LocationOptions(command);
         var recovery = new RecoveryOptions(command);
         command.SetDirectAction(global, async (parsed, progress) =>
@@ -25,11 +25,7 @@ internal static class RestoredCommand
         if (store.SqlitePath is { } path) return await RecoverFileAsync(path, recovery, progress);
         progress.Report(new StoreProgress("Checking the databases"));
         var (readable, absence) = PostgresBackup.RequireStore(store.Databases);
-        if (recovery.Pauses)
-        {
-            using var links = PostgresLinks.Open(readable);
-            PostgresPause.Mark(links);
-        }
+        using (var links = PostgresLinks.Open(readable)) PostgresPause.Mark(links);
 
         var epoch = await recovery.RunAsync(store.Databases, progress);
         if (absence is null) return epoch;

@@ -13,7 +13,7 @@ internal static class ResumeCommand
     internal static Command Create(GlobalOptions global)
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "List what is due. Change nothing." };
-        var resume = new Command("resume", "Lets a store that was restored with --paused act again, on all silos.") { dryRun };
+        var resume = new Command("resume", "Lets a store that was restored act again, on all silos.") { dryRun };
         resume.SetAction(async (parsed, cancellationToken) =>
         {
             var isDryRun = parsed.GetValue(dryRun);

@@ -151,7 +151,7 @@ internal static class ScheduleBodies
     /// <param name="Reason">Why it was paused.</param>
     /// <param name="Meaning">Its times in plain words.</param>
     /// <param name="Warning">Why it may not run when it was meant to, and what to do.</param>
-    /// <param name="Orphaned">Present if AddSchedule has stored it, and no running silo registers it any more. It still runs.</param>
+    /// <param name="Orphaned">Present if AddSchedule has stored it, and no running silo registers it. It does not run then.</param>
     /// <param name="Cron">Its cron expression, in the spelling of Actors.</param>
     /// <param name="Dialect">The scheduler that 'cron' was written for, if that was named or recognized.</param>
     /// <param name="TimeZone">The time zone of 'cron'. Missing: UTC.</param>

@@ -30,7 +30,7 @@ internal static class SubscriptionBodies
 
     /// <summary>What an action needs.</summary>
     /// <param name="Reason">Why. It is shown with the subscription.</param>
-    /// <param name="To">For 'seek': a time, the 'id' of an event in the stream of events, or "" for the oldest event. Default: the next event.</param>
+    /// <param name="To">Required for 'seek': a time, the 'id' of an event in the stream of events, "" for the oldest event, or "next" to skip all stored events.</param>
     /// <param name="Event">For 'skip' and 'retry': the 'id' of a failed event. 'retry' without it retries all.</param>
     internal sealed record SubscriptionActionBody(string? Reason = null, string? To = null, Guid? Event = null);
 

@@ -14,7 +14,7 @@ internal sealed class LeaderDraft
     private readonly List<RecordEvent> _events = [];
     private LeaderState _state;
     private LeaderQueue _queue;
-    private int _tokens;
+    private long _issuedTerm;
     private bool _visible;
     private string? _successor;
     private DueChange _due;
@@ -42,7 +42,7 @@ internal sealed class LeaderDraft
     internal ImmutableArray<LeaderSeat> Leaders => _state.Leaders;
 
     /// <summary>The role's version for observers after the write.</summary>
-    internal long Revision => _visible ? _image.VersionAfter(_tokens) : _state.Revision;
+    internal long Revision => _visible ? _image.VersionAfter(_issuedTerm) : _state.Revision;
 
     /// <summary>The same for a reply. See <see cref="LeaderDescriptions.VersionOf"/>.</summary>
     internal long ShownRevision => _visible ? Revision : LeaderDescriptions.VersionOf(_image);
@@ -151,7 +151,7 @@ internal sealed class LeaderDraft
     {
         if (!Changes) return new LeaderOutcome<TReply>(Records.Decide.Keep<LeaderState, TReply>(reply), _queue);
         var next = _state with { Revision = Revision };
-        return new LeaderOutcome<TReply>(Records.Decide.Write(next, reply, [.. _events], _due, _tokens), _queue);
+        return new LeaderOutcome<TReply>(Records.Decide.Write(next, reply, [.. _events], _due, _issuedTerm), _queue);
     }
 
     /// <summary>The candidates in order, without those that wait for the end of their own void terms.</summary>
@@ -166,7 +166,7 @@ internal sealed class LeaderDraft
             {
                 Id = candidate.Id,
                 Owner = candidate.Id,
-                Token = _image.TokenAfter(_state.LastTerm),
+                Token = _image.TokenAfter(_state.LastTerm, _now),
                 Ttl = candidate.Ttl,
                 AcquiredAt = _now.Utc,
                 By = candidate.By,
@@ -186,7 +186,7 @@ internal sealed class LeaderDraft
             Vacated = _state.Vacated.IsEmpty ? [] : _state.Vacated.RemoveAt(0),
         };
         _queue = _queue.Leave(candidate.Id, candidate.Instance);
-        _tokens++;
+        _issuedTerm = seat.Term;
         _due = DueChange.In(_options.IdleRetention);
         Successor ??= seat;
         AddEvent(LeaderEvents.Elected, new LeaderEventData(seat.Leader, seat.Term));

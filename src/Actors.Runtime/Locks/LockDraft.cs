@@ -16,7 +16,7 @@ internal sealed class LockDraft
     private ImmutableArray<EndedLease> _ended = [];
     private ImmutableArray<RecordEvent> _events = [];
     private ClaimHead? _offered;
-    private int _tokens;
+    private long _issuedToken;
 
     /// <summary>Starts with the changes that are due whatever the command is: ends the leases that were released early or have expired.</summary>
     internal LockDraft(RecordImage<LockState> image, LockContext turn, LockOptions options, Moment now)
@@ -245,7 +245,7 @@ internal sealed class LockDraft
         // Without claims, the due time only serves to clean up, so it may be early. Keeping it makes the writes of a busy lock cheap.
         if (State.HasClaims) due = DueChange.In(ClaimMachine.DueIn(State, Claims, Now, isRetry: !Changed));
         else if (_image.State is null or { HasClaims: true }) due = DueChange.In(Options.IdleRetention);
-        return Records.Decide.Write(State, outcome, _events, due, _tokens);
+        return Records.Decide.Write(State, outcome, _events, due, _issuedToken);
     }
 
     internal LockReply.Granted ToGrant(LockLease lease, TimeSpan waited) => new()
@@ -321,11 +321,7 @@ internal sealed class LockDraft
         }
     }
 
-    private long NextToken()
-    {
-        _tokens++;
-        return _image.TokenAfter(State.LastToken);
-    }
+    private long NextToken() => _issuedToken = _image.TokenAfter(State.LastToken, Now);
 
     private bool IsDelayed(string owner) => State.Delay is { } delay && delay.Owner != owner && !LockTimes.HasEnded(delay, Now);
 

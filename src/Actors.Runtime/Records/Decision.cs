@@ -36,8 +36,8 @@ internal readonly record struct Decision<TState, TReply>
     /// <summary>Whether a bar that exists is a <see cref="BarExistsException"/> for this command, and spares the activation.</summary>
     public bool BarsMayExist { get; init; }
 
-    /// <summary>The number of fencing tokens that this decision issues. The version increases by at least as many.</summary>
-    public int Tokens { get; init; }
+    /// <summary>The version rises at least to this, such as the last fencing token that this decision issues.</summary>
+    public long VersionMin { get; init; }
 
     /// <summary>Whether it shares its commit with no other command, so that the version of its commit is its own.</summary>
     public bool CommitsAlone { get; init; }
@@ -53,9 +53,9 @@ internal static class Decide
 
     /// <summary>Replies after <paramref name="next"/> is durable.</summary>
     public static Decision<TState, TReply> Write<TState, TReply>(
-        TState next, TReply reply, ImmutableArray<RecordEvent> events = default, DueChange due = default, int tokens = 0)
+        TState next, TReply reply, ImmutableArray<RecordEvent> events = default, DueChange due = default, long versionMin = 0)
         where TState : class
-        => new() { Reply = reply, Writes = true, Next = next, Events = events.IsDefault ? [] : events, Due = due, Tokens = tokens };
+        => new() { Reply = reply, Writes = true, Next = next, Events = events.IsDefault ? [] : events, Due = due, VersionMin = versionMin };
 
     /// <summary>Replies after the record was removed.</summary>
     public static Decision<TState, TReply> Remove<TState, TReply>(TReply reply, ImmutableArray<RecordEvent> events = default)

@@ -85,7 +85,7 @@ internal sealed class PendingCommand<TState, TReply>(
         // Removing a record that does not exist is not a write.
         Writes = _decision.Writes && (image.Exists || _decision.Next is not null);
         CommitsAlone = Writes && _decision.CommitsAlone;
-        Transition = new Transition<TState>(image, Writes ? image.After(_decision.Next, _decision.Tokens) : image, now);
+        Transition = new Transition<TState>(image, Writes ? image.After(_decision.Next, _decision.VersionMin) : image, now);
         image = After;
     }
 

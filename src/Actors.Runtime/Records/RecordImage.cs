@@ -1,3 +1,5 @@
+using Actors.Storage;
+
 namespace Actors.Records;
 
 /// <summary>
@@ -10,17 +12,20 @@ internal readonly record struct RecordImage<TState>(TState? State, long Version,
 {
     public bool Exists => State is not null;
 
-    /// <summary>Returns the version of the next command that issues <paramref name="tokens"/> fencing tokens.</summary>
-    public long VersionAfter(int tokens = 0) => checked(Math.Max(Version, Epoch) + Math.Max(1, tokens));
+    /// <summary>Returns the version of the next command. If that issues tokens, <paramref name="versionMin"/> is the last one.</summary>
+    public long VersionAfter(long versionMin = 0) => Math.Max(checked(Math.Max(Version, Epoch) + 1), versionMin);
 
-    /// <summary>Returns the fencing token or term that follows <paramref name="last"/>.</summary>
-    public long TokenAfter(long last) => checked(Math.Max(last, Epoch) + 1);
+    /// <summary>
+    /// Returns the fencing token or term that follows <paramref name="last"/>. It keeps up with the database's clock, so it is also above
+    /// those that the store has lost unnoticed.
+    /// </summary>
+    public long TokenAfter(long last, Moment now) => checked(Math.Max(Math.Max(last, Epoch), Epochs.TokenFloorAt(now.Utc)) + 1);
 
     /// <summary>Whether a fencing token or term was issued before the last recovery. Its lease is never renewed or confirmed.</summary>
     public bool IsVoid(long token) => token > 0 && token <= Epoch;
 
     /// <summary>Returns the image after a command that writes.</summary>
-    public RecordImage<TState> After(TState? next, int tokens = 0) => new(next, VersionAfter(tokens), Epoch);
+    public RecordImage<TState> After(TState? next, long versionMin = 0) => new(next, VersionAfter(versionMin), Epoch);
 }
 
 /// <summary>What one command has made of a record, and when it was decided.</summary>

@@ -73,7 +73,7 @@ internal static class RecordWrites
                 (true, false) => WriteAction.Delete,
             },
             ExpectedVersion = from.Image.Version,
-            VersionStep = checked((int)(to.Version - Math.Max(from.Image.Version, from.Image.Epoch))),
+            VersionStep = to.Version - Math.Max(from.Image.Version, from.Image.Epoch),
             Epoch = from.Image.Epoch,
             State = to.State is null ? "" : type.Write(to.State),
             Status = facets.Status,

@@ -30,10 +30,12 @@ internal sealed class DeclaredScheduleValidator(
 
     private string? Explain(string name, Schedule schedule)
     {
+        var timed = Timetable.Normalize(schedule);
         var refusal = ScheduleRules.ValidateName(name)
             ?? ScheduleRules.Validate(schedule.Target)
             ?? ScheduleRules.ValidateTags(schedule)
-            ?? Timetable.Validate(Timetable.Normalize(schedule));
+            ?? Timetable.Validate(timed)
+            ?? Timetable.RefuseAmbiguity(timed);
         if (refusal is not null) return refusal.Detail;
         if (schedule.Target.EntityType is { } type) return IsRegistered(type) ? null : $"Add the entity type '{type}' with AddEntity.";
 

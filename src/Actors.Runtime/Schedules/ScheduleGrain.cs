@@ -18,6 +18,7 @@ internal sealed partial class ScheduleGrain(
     private static readonly TimeSpan RunWaitMax = TimeSpan.FromSeconds(2);
 
     private Task _work = Task.CompletedTask;
+    private bool _awaitsRegistration;
 
     protected override bool IsSpent => !Cell.Image.Exists;
 
@@ -34,7 +35,9 @@ internal sealed partial class ScheduleGrain(
     public async Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
     {
         var timed = Timetable.Normalize(schedule, Cell.Image.State?.Schedule);
-        var wrong = Timetable.Validate(timed) ?? ScheduleRules.ValidateTags(timed);
+        var wrong = Timetable.Validate(timed)
+            ?? Timetable.RefuseAmbiguity(timed, Cell.Image.State?.Schedule)
+            ?? ScheduleRules.ValidateTags(timed);
         if (wrong is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
         var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
         if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
@@ -47,6 +50,9 @@ internal sealed partial class ScheduleGrain(
         var losesValue = before?.Any(value => Cell.Image.State?.Context.GetValueOrDefault(value.Key) != value.Value) is true;
         if (losesValue && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
         Report(outcome);
+
+        // An occurrence may have waited for this registration.
+        if (outcome.Refusal is null && Cell.Image.State is { Pending: null } state && state.NextAt <= Cell.Now.Utc) _ = ContinueAsync();
         return await ReplyAsync(outcome);
     }
 
@@ -135,7 +141,10 @@ internal sealed partial class ScheduleGrain(
         // The events of a run are the schedule's own, also if an operator has asked for the run.
         (Cell.Image.State?.Context ?? ActorsContext.Empty).Enter();
         var last = await AskLastSagaAsync();
-        var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Wake(image, Name, last.Ended, now, last.Failing));
+        var mayBegin = await MayBeginRunAsync();
+        var outcome = await Cell.ExecuteAsync((image, now) => mayBegin || image.State?.Pending is not null
+            ? ScheduleMachine.Wake(image, Name, last.Ended, now, last.Failing)
+            : ScheduleMachine.AwaitRegistration(image, now));
         Report(outcome);
         Watch.Follow(IsLeaving ? null : Cell.Image.State?.AwaitedSaga);
 
@@ -146,6 +155,14 @@ internal sealed partial class ScheduleGrain(
         var result = await SendAsync(send);
         Report(await Cell.ExecuteAsync((image, now) => ScheduleMachine.Record(image, send.Run.Id, result, now)));
         return true;
+    }
+
+    private async Task<bool> MayBeginRunAsync()
+    {
+        var mayBegin = Cell.Image.State is not { } state || await orphans.MayRunAsync(Name, state, SiloEnding);
+        if (!mayBegin && !_awaitsRegistration) LogOrphaned(Name);
+        _awaitsRegistration = !mayBegin;
+        return mayBegin;
     }
 
     private async Task<AttemptResult> SendAsync(RunToSend send)
@@ -201,6 +218,12 @@ internal sealed partial class ScheduleGrain(
         Message = "The schedule '{Schedule}' had the context {Before}, and was replaced in the context {After}. "
             + "Its runs now have that context. If two tenants use this name, the first has lost its schedule, so put the tenant into it.")]
     private partial void LogOtherContext(string schedule, string before, string after);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "No running silo registers the schedule '{Schedule}', so it does not run. "
+            + "Delete it with 'actors schedule delete', or register it again with AddSchedule.")]
+    private partial void LogOrphaned(string schedule);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "An attempt of the scheduled run '{Run}' has failed. Retrying.")]
     private partial void LogAttemptFailed(Exception exception, string run);

@@ -140,6 +140,18 @@ internal static class ScheduleMachine
         return Write(Add(advanced, skipped), now, events.Add(EventOf("schedule-run-skipped", skipped)), outcome);
     }
 
+    /// <summary>Handles a due row while no silo registers the schedule. Its occurrence stays due, as during downtime.</summary>
+    internal static Decision<ScheduleState, ScheduleOutcome> AwaitRegistration(RecordImage<ScheduleState> image, Moment now)
+    {
+        if (image.State is not { } state) return Keep();
+        if (!(state.DueAt <= now.Utc)) return Write(state, now, []);
+
+        // A short gap, as in a deployment, delays the run little. A schedule that was removed for good costs one write a minute.
+        var lateness = now.Utc - state.DueAt.Value;
+        var delay = TimeSpan.FromTicks(Math.Clamp(lateness.Ticks, TimeSpan.TicksPerSecond, Retries.Max.Ticks));
+        return Decide.Write(state, new ScheduleOutcome(), due: DueChange.In(delay));
+    }
+
     /// <summary>Records the result of an attempt, unless the run has ended otherwise.</summary>
     internal static Decision<ScheduleState, ScheduleOutcome> Record(
         RecordImage<ScheduleState> image, string runId, AttemptResult result, Moment now)

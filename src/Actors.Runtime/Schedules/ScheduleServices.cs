@@ -16,7 +16,6 @@ internal static class ScheduleServices
         services.AddHostedService(provider => provider.GetRequiredService<DeclaredSchedules>());
         services.TryAddSingleton<ScheduleOrphans>();
         services.AddGrainService<ScheduleBuildService>();
-        services.AddHostedService<OrphanedScheduleMonitor>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, DeclaredScheduleValidator>());
     }
 }

@@ -83,6 +83,13 @@ internal sealed class Timetable
             : $"The cron expression '{schedule.Cron}' never occurs from the schedule's start to its end. Check all three.");
     }
 
+    /// <summary>Refuses a valid expression that another scheduler reads differently, unless the stored schedule already has it.</summary>
+    internal static Refusal? RefuseAmbiguity(Schedule schedule, Schedule? stored = null)
+    {
+        if ((schedule.Cron, schedule.Dialect) == (stored?.Cron, stored?.Dialect)) return null;
+        return Read(schedule, DateTimeOffset.UnixEpoch, out _)?.Ambiguity is { } readings ? ScheduleRules.Invalid(readings) : null;
+    }
+
     /// <summary>Reads the times of a stored schedule. Returns null and a refusal if they are invalid, or the zone is unknown.</summary>
     /// <param name="schedule">The schedule.</param>
     /// <param name="setAt">When the times were set. Nothing occurs before, and an interval without a start counts from here.</param>

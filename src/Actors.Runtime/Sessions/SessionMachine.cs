@@ -26,7 +26,7 @@ internal static class SessionMachine
         {
             Id = id,
             Owner = command.Owner,
-            Token = image.VersionAfter(1),
+            Token = image.TokenAfter(image.Version, now),
             By = by.Name,
             Ttl = command.Ttl,
             AcquiredAt = now.Utc,
@@ -34,7 +34,8 @@ internal static class SessionMachine
             RenewedAt = now.Elapsed,
         };
         var opened = new SessionState { Lease = lease };
-        return Decide.Write<SessionState, SessionReply>(opened, ToOpen(opened, seenNote: 0, now), due: DueChange.In(LeaseMachine.Grace(lease.Ttl)), tokens: 1);
+        var due = DueChange.In(LeaseMachine.Grace(lease.Ttl));
+        return Decide.Write<SessionState, SessionReply>(opened, ToOpen(opened, seenNote: 0, now), due: due, versionMin: lease.Token);
     }
 
     /// <summary>Renews the session and deletes the notes that its owner has seen.</summary>

@@ -5,9 +5,7 @@ using Actors.Sagas.Definitions;
 
 namespace Actors.Subscriptions;
 
-/// <summary>
-/// Finds selections that match nothing in this build. They are not refused, because a later build can add what they select.
-/// </summary>
+/// <summary>Finds selections that match nothing in this build.</summary>
 internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas, EventNames names)
 {
     /// <summary>Returns why a part of the selection can match nothing, or null.</summary>
@@ -20,6 +18,9 @@ internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas,
 
         return null;
     }
+
+    internal static Refusal Refuse(string warning)
+        => new(ActorsErrorCode.InvalidRequest, $"{warning} If a later build adds these events, deploy that build first.");
 
     private static string Explain(EventSelection filter, Refusal unknown) => $"No event matches the kind '{filter.Kind}'. {unknown.Detail}";
 

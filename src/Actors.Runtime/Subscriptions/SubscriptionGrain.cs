@@ -27,6 +27,10 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         var selected = new SubscriptionConfiguration { Events = command.Events, Filters = command.Filters };
         var warning = await selections.FindWarningAsync(selected, cancellationToken);
 
+        // A subscriber in a program must be deployed before the events that it selects, and its compiler has checked their names.
+        var isNewSelection = command.Events != Cell.Image.State?.Events;
+        if (warning is not null && command.To is not null && isNewSelection) return new SubscriptionReply.Refused(SelectionCheck.Refuse(warning));
+
         var marked = command with { To = destinations.MarkSecrets(command.To) };
         var salt = command.To is null ? null : Guid.NewGuid().ToString("N");
         var reply = await Cell.ExecuteAsync(

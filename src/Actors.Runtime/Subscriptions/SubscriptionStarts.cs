@@ -52,7 +52,7 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
     /// <summary>For a seek, which is refused if its time is before the retention and events were deleted since.</summary>
     internal async Task<SubscriptionStart> ResolveSeekAsync(string? to, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var start = await ResolveAsync(to, now, cancellationToken);
+        var start = await ResolveAsync(to == SubscriptionRules.NextEvent ? null : to, now, cancellationToken);
         if (!IsPastRetention(to, now) || start.GapUntil is not { } keptSince) return start;
 
         var detail = $"Events from before {keptSince:O} are deleted. Nothing was changed. "

@@ -137,7 +137,7 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
             => (long)(await Sql.WithoutTimeoutAsync(connection, HighestVersion, cancellationToken).ConfigureAwait(false))!,
         cancellationToken);
 
-    public async Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken)
+    public async Task RecoverAsync(long epoch, TimeSpan? hold, bool pauses, CancellationToken cancellationToken)
     {
         while (!await Reads.UseAsync(TryRecoverAsync, cancellationToken).ConfigureAwait(false))
         {
@@ -151,7 +151,7 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
             var facts = await StoredFacts.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
             if (facts.Token != server.Token) return false;
             if (facts.Epoch.Number >= epoch) return true;
-            var next = facts.Epoch.Next(epoch, hold);
+            var next = facts.Epoch.Next(epoch, hold, pauses);
             return await _writes.RecoverAsync(connection, facts, server.Stamp, next, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -21,6 +21,16 @@ internal static class RestoreSigns
         if (seen is { LacksCommit: true }) return "has lost a commit that this silo saw";
         return facts.HasEventsAhead ? "has events of another server" : null;
     }
+
+    /// <summary>Whether a promoted standby can explain a sign. It has the same tables, and always another timeline.</summary>
+    internal static bool MayBeFailover(StoredFacts facts, ServerStamp current, SeenBefore? seen)
+    {
+        if (facts.Get(MetaKeys.Restored) is not null) return false;
+
+        List<ServerStamp> earlier = [.. new[] { facts.Stamp, seen?.Server.Stamp }.OfType<ServerStamp>()];
+        if (earlier.Any(stamp => stamp.HasOtherTables(current))) return false;
+        return !current.IsComplete || earlier.Any(stamp => stamp.HasOtherTimeline(current));
+    }
 }
 
 /// <summary>What a running silo knows when its database has changed.</summary>

@@ -73,7 +73,9 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
                 throw new ActorsSetupException(fault) { IsTransient = true };
             }
 
-            var next = facts.Epoch.Next(Epochs.At(facts.Now), hold: null);
+            // Nobody would resume a spare, and it would pause the store when it is added.
+            var pauses = facts.IsMember && !RestoreSigns.MayBeFailover(facts, stamp, seen);
+            var next = facts.Epoch.Next(Epochs.At(facts.Now), hold: null, pauses);
             var wasFirst = await writes.RecoverAsync(connection, facts, stamp, next, cancellationToken).ConfigureAwait(false);
             if (wasFirst) LogRecovered(place, sign);
             return true;
@@ -96,7 +98,7 @@ internal sealed partial class ServerCheck(string place, RecoveryWrites writes, L
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Place} comes from another server, where an earlier release used it. Its events continue. If it lacks writes that "
-            + "were made there, run 'actors store restored' now, so that no fencing token repeats.")]
+            + "were made there, run 'actors store restored' now, so that its old leases end.")]
     private partial void LogMoved(string place);
 
     [LoggerMessage(

@@ -48,6 +48,9 @@ internal sealed record StoredFacts(
 
     internal DatabaseLayout? Layout => Get(MetaKeys.Layout) is { } text ? DatabaseLayout.Parse(text) : null;
 
+    /// <summary>False for a spare, and for a database that was removed from its store.</summary>
+    internal bool IsMember => Layout?.Roster.Members.Contains(Meta["id"]) ?? !SlotRange.Parse(Meta["slots"]).IsEmpty;
+
     internal long LayoutVersion => long.Parse(Get(MetaKeys.LayoutVersion) ?? "0", CultureInfo.InvariantCulture);
 
     internal string? Get(string key) => Meta.GetValueOrDefault(key);

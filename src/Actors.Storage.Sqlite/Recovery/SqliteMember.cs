@@ -23,7 +23,7 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock, 
 
     public DatabaseEpoch? Epoch => _epoch;
 
-    /// <summary>Reads the epoch of a file that was just migrated, and recovers it if it is a backup.</summary>
+    /// <summary>Reads the epoch of a file that was just migrated, and recovers and pauses it if it is a backup.</summary>
     internal DatabaseEpoch Open(SqliteSession session)
         => _epoch = _defersRecovery ? SqliteMeta.Epoch(session) : SqliteMeta.RecoverIfRestored(session, Place, clock.GetUtcNow());
 
@@ -57,8 +57,8 @@ internal sealed class SqliteMember(SqliteDatabase database, TimeProvider clock, 
     public Task<long> HighestVersionAsync(CancellationToken cancellationToken)
         => database.Reader.RunAsync(SqliteMeta.HighestVersion, cancellationToken);
 
-    public Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken)
-        => database.OpenAsync((session, _) => _epoch = SqliteMeta.Recover(session, epoch, hold), cancellationToken);
+    public Task RecoverAsync(long epoch, TimeSpan? hold, bool pauses, CancellationToken cancellationToken)
+        => database.OpenAsync((session, _) => _epoch = SqliteMeta.Recover(session, epoch, hold, pauses), cancellationToken);
 
     public Task EndHoldAsync(long epoch, CancellationToken cancellationToken)
         => database.OpenAsync((session, _) => _epoch = SqliteMeta.EndHold(session, epoch), cancellationToken);

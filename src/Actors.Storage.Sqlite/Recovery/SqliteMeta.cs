@@ -31,7 +31,7 @@ internal static class SqliteMeta
     internal static long HighestVersion(SqliteSession session) => (long)session.Scalar(
         "select max(coalesce((select max(version) from record), 0), coalesce((select max(floor) from slot_floor), 0))")!;
 
-    /// <summary>Recovers a file that has the mark of a backup. Returns its epoch.</summary>
+    /// <summary>Recovers and pauses a file that has the mark of a backup. Returns its epoch.</summary>
     /// <exception cref="ActorsSetupException">The clock is behind the data.</exception>
     internal static DatabaseEpoch RecoverIfRestored(SqliteSession session, string place, DateTimeOffset now)
     {
@@ -39,14 +39,14 @@ internal static class SqliteMeta
         var report = Report(session, now);
         var fault = Epochs.ExplainClock(place, now, report.Epoch.Number, report.LastEventAt);
         if (fault is not null) throw new ActorsSetupException(fault) { IsTransient = true };
-        return Recover(session, Epochs.At(now), hold: null);
+        return Recover(session, Epochs.At(now), hold: null, pauses: true);
     }
 
-    internal static DatabaseEpoch Recover(SqliteSession session, long epoch, TimeSpan? hold) => session.Transaction(() =>
+    internal static DatabaseEpoch Recover(SqliteSession session, long epoch, TimeSpan? hold, bool pauses) => session.Transaction(() =>
     {
         var found = Epoch(session);
         if (found.Number >= epoch) return found;
-        var next = found.Next(epoch, hold);
+        var next = found.Next(epoch, hold, pauses);
         SqliteSchema.SetMeta(session, MetaKeys.Epoch, epoch.ToString(CultureInfo.InvariantCulture));
         SqliteSchema.SetMeta(session, MetaKeys.Hold, next.HoldText);
         Remove(session, MetaKeys.Restored);

@@ -25,7 +25,7 @@ internal sealed class SlotMover(Func<string, ISlotHost> hostOf, Func<string, ISt
         Complete complete => CompleteAsync(view, complete, cancellationToken),
         Repair repair => RepairAsync(view, repair, cancellationToken),
         Delete delete => DeleteAsync(view, delete, cancellationToken),
-        Recover recover => memberOf(recover.Member.Id).RecoverAsync(recover.Epoch, hold: null, cancellationToken),
+        Recover recover => memberOf(recover.Member.Id).RecoverAsync(recover.Epoch, hold: null, pauses: false, cancellationToken),
         _ => throw new ArgumentOutOfRangeException(nameof(step)),
     };
 

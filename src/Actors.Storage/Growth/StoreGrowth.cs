@@ -173,7 +173,7 @@ internal sealed partial class StoreGrowth
         if (spare.Epoch.Number < epoch || spare.Epoch.IsHeld)
         {
             // It has had no leases, so it need not hold any.
-            await member.RecoverAsync(epoch, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+            await member.RecoverAsync(epoch, TimeSpan.Zero, pauses: false, cancellationToken).ConfigureAwait(false);
             await member.EndHoldAsync(epoch, cancellationToken).ConfigureAwait(false);
             throw new LayoutChangedException();
         }

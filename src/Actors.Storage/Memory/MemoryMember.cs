@@ -36,11 +36,11 @@ internal sealed class MemoryMember(MemoryTables tables, Lock gate, TimeProvider 
         lock (gate) return Task.FromResult(tables.HighestVersion());
     }
 
-    public Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken)
+    public Task RecoverAsync(long epoch, TimeSpan? hold, bool pauses, CancellationToken cancellationToken)
     {
         lock (gate)
         {
-            if (_epoch.Number < epoch) _epoch = _epoch.Next(epoch, hold);
+            if (_epoch.Number < epoch) _epoch = _epoch.Next(epoch, hold, pauses);
         }
 
         return Task.CompletedTask;

@@ -18,6 +18,12 @@ internal static class Epochs
 
     internal static long At(DateTimeOffset time) => (time - Origin).Ticks / TimeSpan.TicksPerMicrosecond;
 
+    /// <summary>
+    /// Returns the number that a new fencing token must exceed. It trails the clock, so that the epoch of a recovery is above the token
+    /// also on a server whose clock is a little behind. A clock that is absurdly far ahead gives no floor.
+    /// </summary>
+    internal static long TokenFloorAt(DateTimeOffset time) => At(time) <= Max ? At(time) - (long)ClockErrorMax.TotalMicroseconds : 0;
+
     internal static DateTimeOffset TimeOf(long epoch) => Origin.AddTicks(epoch * TimeSpan.TicksPerMicrosecond);
 
     /// <summary>Returns why a database's clock cannot give the next epoch, or null if it can.</summary>
@@ -72,5 +78,6 @@ internal sealed record DatabaseEpoch(long Number, bool IsHeld = false, TimeSpan?
     internal string HoldText => Hold?.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture) + (IsPaused ? PauseText : "");
 
     /// <summary>Returns the epoch after a recovery. It keeps a pause, and without a hold of its own one that has not ended.</summary>
-    internal DatabaseEpoch Next(long number, TimeSpan? hold) => this with { Number = number, IsHeld = true, Hold = hold ?? Hold };
+    internal DatabaseEpoch Next(long number, TimeSpan? hold, bool pauses)
+        => this with { Number = number, IsHeld = true, Hold = hold ?? Hold, IsPaused = IsPaused || pauses };
 }

@@ -92,7 +92,7 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
     {
         var fault = Epochs.ExplainClock(member.Place, report.Now, seen.Epoch, report.LastEventAt);
         if (fault is not null) throw member.Refuse(fault, isTransient: true);
-        await member.RecoverAsync(Epochs.At(report.Now), hold: null, cancellationToken).ConfigureAwait(false);
+        await member.RecoverAsync(Epochs.At(report.Now), hold: null, pauses: true, cancellationToken).ConfigureAwait(false);
         LogOlder(member.Place);
     }
 
@@ -118,7 +118,7 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Place} is older than when it was last used: a snapshot or a copy has replaced it. The store is recovered.")]
+        Message = "{Place} is older than when it was last used: a snapshot or a copy has replaced it. The store is recovered and paused.")]
     private partial void LogOlder(string place);
 
     [LoggerMessage(

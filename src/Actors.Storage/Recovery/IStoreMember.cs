@@ -43,8 +43,8 @@ internal interface IStoreMember
     /// <summary>Returns the highest version of all records and floors. Reads the whole table.</summary>
     Task<long> HighestVersionAsync(CancellationToken cancellationToken);
 
-    /// <summary>Raises the epoch and holds grants. Does nothing if the database already has this epoch or a later one.</summary>
-    Task RecoverAsync(long epoch, TimeSpan? hold, CancellationToken cancellationToken);
+    /// <summary>Raises the epoch, holds grants, and may pause. Does nothing if the database already has this epoch or a later one.</summary>
+    Task RecoverAsync(long epoch, TimeSpan? hold, bool pauses, CancellationToken cancellationToken);
 
     /// <summary>Ends the hold, if the database still has this epoch and is not paused.</summary>
     Task EndHoldAsync(long epoch, CancellationToken cancellationToken);

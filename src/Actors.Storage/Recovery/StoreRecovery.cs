@@ -56,7 +56,7 @@ internal sealed partial class StoreRecovery(
             ? await EpochAboveAsync(given, reports, cancellationToken).ConfigureAwait(false)
             : EpochByClock(members.Zip(reports));
         foreach (var (member, report) in members.Zip(reports)) leases.Learn(member, report);
-        foreach (var member in members) await member.RecoverAsync(epoch, hold, cancellationToken).ConfigureAwait(false);
+        foreach (var member in members) await member.RecoverAsync(epoch, hold, pauses: false, cancellationToken).ConfigureAwait(false);
         StartCountdown();
         return epoch;
     }
@@ -130,7 +130,10 @@ internal sealed partial class StoreRecovery(
 
         // A hold ends only after all had its epoch. So a database that is behind after that was restored, and has lost numbers above it.
         var epoch = newest.IsHeld ? newest.Number : EpochByClock(answers);
-        foreach (var (member, _) in answers) await member.RecoverAsync(epoch, newest.Hold, cancellationToken).ConfigureAwait(false);
+        foreach (var (member, _) in answers)
+        {
+            await member.RecoverAsync(epoch, newest.Hold, pauses: false, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private static long EpochByClock(IEnumerable<(IStoreMember Member, DatabaseReport Report)> answers)
@@ -186,7 +189,8 @@ internal sealed partial class StoreRecovery(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The store is paused. Timers, schedules, sagas, deliveries and leases wait for 'actors store resume'.")]
+        Message = "The store is paused, because it was restored or copied. Jobs, timers, schedules, sagas, deliveries and leases wait for "
+            + "'actors store resume'. Its option --dry-run lists what is due.")]
     private partial void LogPaused();
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The store was resumed.")]

@@ -11,7 +11,7 @@ namespace Actors.Tests.Backups;
 /// <summary>The mark of a pause in the databases. Their number is that of PostgreSQL. 0 means SQLite.</summary>
 public sealed class PausedRestoreTests(SharedPostgres server)
 {
-    private static readonly Recovery Paused = new(TimeSpan.Zero, Pauses: true);
+    private static readonly Recovery Paused = new(TimeSpan.Zero);
 
     [Theory]
     [InlineData(0)]
@@ -108,7 +108,7 @@ public sealed class PausedRestoreTests(SharedPostgres server)
         using var place = await TestLocation.FilledAsync(1, server);
 
         // The silo would remove a hold of no time, perhaps before the test has read it.
-        await RestoredCommand.RunAsync(place.Location, new Recovery(TimeSpan.FromMinutes(10), Pauses: true), TestLocation.Silent);
+        await RestoredCommand.RunAsync(place.Location, new Recovery(TimeSpan.FromMinutes(10)), TestLocation.Silent);
         await using var silo = await place.OpenAsync();
 
         // The first change finds no row, as in another epoch.

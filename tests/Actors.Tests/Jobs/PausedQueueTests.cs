@@ -31,7 +31,7 @@ public sealed class PausedQueueTests(SharedPostgres postgres)
         }
 
         source.BackUp();
-        var paused = new Recovery(TimeSpan.Zero, Pauses: true);
+        var paused = new Recovery(TimeSpan.Zero);
         await RestoreCommand.RunAsync(Backup.Open(source.Folder), target.Location, paused, TestLocation.Silent);
         await using var restored = await StartAsync(target);
         await restored.Services.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Cancel);

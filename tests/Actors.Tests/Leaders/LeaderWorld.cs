@@ -120,7 +120,7 @@ internal sealed class LeaderWorld
             Reply = new LeaderReply.Left(null),
             Writes = step.Decision.Writes,
             Next = step.Decision.Next,
-            Tokens = step.Decision.Tokens,
+            VersionMin = step.Decision.VersionMin,
         },
         step.Queue);
 

@@ -173,7 +173,7 @@ public sealed class LockFindingTests
         var command = Call(id) with { Owner = id, Ttl = TimeSpan.FromSeconds(ttl) };
         var decision = LockMachine.Acquire(new LockDraft(image, new LockContext([new ReadyRequest(command, now.Elapsed)], 1), new LockOptions(), now), command);
         reply = decision.Reply.Reply;
-        return decision.Writes ? new RecordImage<LockState>(decision.Next, image.VersionAfter(decision.Tokens)) : image;
+        return decision.Writes ? new RecordImage<LockState>(decision.Next, image.VersionAfter(decision.VersionMin)) : image;
     }
 
     private static AcquireLock Call(string id) => new() { RequestId = id, Owner = "p", Ttl = TimeSpan.FromSeconds(60) };

@@ -22,7 +22,7 @@ public sealed class LockMachineTests
         Assert.Equal(42, granted.FencingToken);
         Assert.Equal(42, _image.Version);
         Assert.Equal(DueChange.In(Idle), _last.Due);
-        Assert.Equal(1, _last.Tokens);
+        Assert.Equal(1, _last.VersionMin);
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class LockMachineTests
         var repeat = Assert.IsType<LockReply.Granted>(Acquire("a", at: 9));
         Assert.Equal(42, repeat.FencingToken);
         Assert.True(_last.Writes);
-        Assert.Equal(0, _last.Tokens);
+        Assert.Equal(0, _last.VersionMin);
         Assert.IsType<LockReply.Granted>(Renew("a", at: 19));
     }
 
@@ -215,7 +215,7 @@ public sealed class LockMachineTests
     private LockReply Apply(Decision<LockState, LockOutcome> decision)
     {
         _last = decision;
-        if (decision.Writes) _image = new RecordImage<LockState>(decision.Next, _image.VersionAfter(decision.Tokens));
+        if (decision.Writes) _image = new RecordImage<LockState>(decision.Next, _image.VersionAfter(decision.VersionMin));
         return decision.Reply.Reply;
     }
 

@@ -23,7 +23,7 @@ internal static class RecordTypes
     internal static RecordImage<TState> Apply<TState, TReply>(this RecordImage<TState> image, Decision<TState, TReply> decision, Moment now)
         where TState : class
     {
-        var next = image.After(decision.Next, decision.Tokens);
+        var next = image.After(decision.Next, decision.VersionMin);
         Assert.Null(((RecordType<TState>)All[typeof(TState)]).FindBreach(new Transition<TState>(image, next, now)));
         return next;
     }

@@ -76,7 +76,7 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
     private async Task FillPausedAsync(TestLocation store)
     {
         await (await store.OpenAsync()).DisposeAsync();
-        await RestoredCommand.RunAsync(store.Location, new Recovery(TimeSpan.Zero, Pauses: true), TestLocation.Silent);
+        await RestoredCommand.RunAsync(store.Location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
 
         // Nothing is in progress during a pause, so a kill would leave the same rows as this stop.
         await using var node = await RecordedSilo.StartNodeAsync(store.Databases, _pausedScenario);

@@ -41,8 +41,15 @@ internal sealed class RestoredNode : IAsyncDisposable
 
     internal void BackUp() => Execute($"vacuum into '{Backup}'");
 
-    /// <summary>Stops the node, puts the backup with its mark in place, and starts a new node.</summary>
+    /// <summary>Puts the backup back, and resumes the store. Its hold goes on.</summary>
     internal async Task RestoreAsync()
+    {
+        await PutBackAsync();
+        await new StorePause(Host.Services.GetRequiredService<RecordStore>()).ResumeAsync(Cancel);
+    }
+
+    /// <summary>Stops the node, puts the backup with its mark in place, and starts a new node.</summary>
+    internal async Task PutBackAsync()
     {
         await Host.DisposeAsync();
         foreach (var file in new DirectoryInfo(_folder.Path).GetFiles("actors.db*")) file.Delete();
@@ -51,13 +58,13 @@ internal sealed class RestoredNode : IAsyncDisposable
         await StartHostAsync();
     }
 
-    /// <summary>Stops the node, and starts a new one on the backup after 'actors store restored --paused', without a hold.</summary>
+    /// <summary>Stops the node, and starts a new one on the backup after 'actors store restored', without a hold.</summary>
     internal async Task RestorePausedAsync()
     {
         await Host.DisposeAsync();
         foreach (var file in new DirectoryInfo(_folder.Path).GetFiles("actors.db*")) file.Delete();
         File.Copy(Backup, Live);
-        var recovery = new Recovery(TimeSpan.Zero, Pauses: true);
+        var recovery = new Recovery(TimeSpan.Zero);
         await RestoredCommand.RunAsync(StoreLocation.Find(_folder.Path, []), recovery, Backups.TestLocation.Silent);
         await StartHostAsync();
     }

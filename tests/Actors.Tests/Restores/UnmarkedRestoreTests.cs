@@ -40,6 +40,31 @@ public sealed class UnmarkedRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task An_older_copy_of_the_file_is_paused()
+    {
+        var copy = _folder.Combine("copy");
+        await WriteAsync();
+        File.Copy(Live, copy);
+        await WriteAsync();
+        File.Copy(copy, Live, overwrite: true);
+
+        await using var store = await OpenAsync();
+
+        Assert.Equal(StoreRecovery.Endless, store.HoldLeft("a"));
+    }
+
+    [Fact]
+    public async Task The_file_of_a_backup_is_paused()
+    {
+        await using var node = await RestoredNode.StartAsync();
+        node.BackUp();
+
+        await node.PutBackAsync();
+
+        Assert.True((bool)(await node.SendAsync(HttpMethod.Get, "store")).Body["paused"]!);
+    }
+
+    [Fact]
     public async Task A_store_that_is_not_the_expected_one_is_refused_and_stays_empty()
     {
         var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => StartAsync(("ExpectedId", "0badf00d")));

@@ -1,53 +1,40 @@
 using Actors.Entities.Counters;
-using Actors.Jobs;
 using Actors.Schedules;
 using Actors.Tests.Jobs;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Time.Testing;
 using Orleans.TestingHost;
 
 namespace Actors.Tests.Schedules;
 
-/// <summary>A web server judges a schedule that only a worker registers. The grace passes on a clock of the test.</summary>
+/// <summary>A web server judges a schedule that only a worker registers.</summary>
 [SecondTier]
 public sealed class OrphanedScheduleClusterTests(JobClusterTests.Silos silos) : IClassFixture<JobClusterTests.Silos>
 {
     private static readonly Schedule Rare = new(ScheduleTarget.Send("runs", new Counter.Add(1))) { Cron = "0 0 29 2 *" };
 
     [Fact]
-    public async Task Only_a_schedule_that_stays_without_a_silo_is_reported()
+    public async Task A_schedule_may_run_and_is_no_orphan_exactly_while_one_silo_registers_it()
     {
         var web = silos.Cluster.Silos[0].ServiceProvider;
-        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(1));
-        var orphans = ActivatorUtilities.CreateInstance<ScheduleOrphans>(web, (TimeProvider)clock);
-        var almost = ScheduleOrphans.Grace - TimeSpan.FromSeconds(1);
-        Assert.False(web.GetRequiredService<JobSilos>().IsAlone);
+        var orphans = web.GetRequiredService<ScheduleOrphans>();
+        var membership = web.GetRequiredService<IClusterMembershipService>();
+        var state = new ScheduleState { Schedule = Rare, Start = DateTimeOffset.UtcNow, Revision = 1, RegisteredAt = DateTimeOffset.UtcNow };
 
         // Each deployment stops the only worker before it starts the next.
         for (var deployment = 0; deployment < 2; deployment++)
         {
             var worker = await silos.StartAsync(actors => actors.AddSchedule("digest", Rare));
+            await Eventually.HoldsAsync(() => membership.CurrentSnapshot.GetSiloStatus(worker.SiloAddress) == SiloStatus.Active);
             await silos.Cluster.SettleAsync(cancellationToken: Cancel);
-            Assert.False(await IsOrphanedAfterAsync(TimeSpan.FromDays(1)));
-            await StopAsync(worker);
-            Assert.False(await IsOrphanedAfterAsync(almost));
-        }
+            Assert.Equal((true, false), await JudgeAsync());
 
-        Assert.True(await IsOrphanedAfterAsync(TimeSpan.FromSeconds(1)));
-
-        async Task<bool> IsOrphanedAfterAsync(TimeSpan time)
-        {
-            await orphans.IsOrphanedAsync("digest", DateTimeOffset.UnixEpoch, Cancel);
-            clock.Advance(time);
-            return await orphans.IsOrphanedAsync("digest", DateTimeOffset.UnixEpoch, Cancel);
-        }
-
-        async Task StopAsync(InProcessSiloHandle worker)
-        {
             await silos.Cluster.StopSiloAsync(worker, Cancel);
-            var membership = web.GetRequiredService<IClusterMembershipService>();
             await Eventually.HoldsAsync(() => membership.CurrentSnapshot.GetSiloStatus(worker.SiloAddress) != SiloStatus.Active);
+            Assert.Equal((false, true), await JudgeAsync());
         }
+
+        async Task<(bool MayRun, bool IsOrphaned)> JudgeAsync()
+            => (await orphans.MayRunAsync("digest", state, Cancel), (await orphans.DescribeAsync("digest", state, Cancel)).IsOrphaned);
     }
 }

@@ -45,7 +45,6 @@ public sealed class RecurringJobTests : IAsyncLifetime
         await _host.RestartAsync();
 
         Assert.Equal(["removed"], await OrphansAsync());
-        await Eventually.HoldsAsync(() => Logged("No running silo registers the schedule 'removed'"));
         var body = await _host.Http.GetFromJsonAsync<JsonNode>("/v1/schedules/removed", Cancel);
         Assert.True((bool?)body!["orphaned"]);
         Assert.False((await Schedules.PutAsync("removed", Rare, Cancel)).IsOrphaned);

@@ -30,6 +30,30 @@ public sealed class ScheduleTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     [Fact]
+    public async Task An_expression_that_Quartz_reads_differently_is_refused_until_it_has_a_dialect()
+    {
+        var weekdays = Counting with { Interval = null, Cron = "0 30 19 ? * 2-6" };
+
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => Schedules.PutAsync("evening", weekdays, Cancel));
+
+        Assert.Contains("Set the dialect to 'quartz'", refused.Message, StringComparison.Ordinal);
+        Assert.Null(await Schedules.DescribeAsync("evening", Cancel));
+        var stored = await Schedules.PutAsync("evening", weekdays with { Dialect = CronDialect.Quartz }, Cancel);
+        Assert.Contains("Monday to Friday", stored.Meaning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_registered_expression_that_Quartz_reads_differently_stops_the_start()
+    {
+        var weekdays = Counting with { Interval = null, Cron = "0 30 19 ? * 2-6" };
+
+        var refused = await Assert.ThrowsAnyAsync<Exception>(
+            () => ActorsTestHost.StartAsync(actors => actors.AddSchedule("evening", weekdays)));
+
+        Assert.Contains("Set the dialect to 'quartz'", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [SecondTier]
     public async Task Each_occurrence_sends_its_command_once_through_crashes_and_lost_commits()
     {

@@ -1,6 +1,6 @@
 {{- with include "actors.restoring" . }}
 {{- $folder := printf "/backups/%s/%s" (include "actors.fullname" $) . }}
-{{- $args := concat (list $folder "--paused") ($.Values.restore.args | default list) }}
+{{- $args := concat (list $folder) ($.Values.restore.args | default list) }}
 {{- $job := dict "root" $ "role" "restore" "args" $args }}
 apiVersion: batch/v1
 kind: Job

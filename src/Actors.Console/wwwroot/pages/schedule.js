@@ -84,7 +84,7 @@ export function Schedule({ name }) {
     ${` It ${targetOf(schedule)}, ${schedule.cron ? 'at ' : ''}${timesOf(schedule)}.`}`;
   return html`
     <${DetailsHeader} kind="Schedule" name=${name} status=${sentence}><${Actions} schedule=${schedule} path=${path} /><//>
-    ${schedule.orphaned && html`<p class="problem" role="alert">No running silo registers this schedule any more, but it still exists.
+    ${schedule.orphaned && html`<p class="problem" role="alert">No running silo registers this schedule any more, so it does not run.
       ${' If you have removed its AddSchedule, delete it: '}<code>actors schedule delete ${name}</code></p>`}
     ${schedule.runs[0]?.code === 'earlier-run-fails' && html`<p class="problem" role="alert">${schedule.runs[0].detail
       ?? 'An earlier run keeps failing, and holds back all later runs.'}</p>`}

@@ -49,7 +49,7 @@ internal sealed class FollowingCommands(
             Due = steps.Select(step => step.Decision.Due).LastOrDefault(due => due.Changes),
             Bars = [.. steps.SelectMany(step => step.Receipts)],
             BarsMayExist = true,
-            Tokens = steps.Count,
+            VersionMin = image.Version,
 
             // A repeat of one of them must not write its receipt in the same commit.
             CommitsAlone = true,

@@ -20,7 +20,7 @@ internal sealed class PartitionDraft
     private bool _unbalanced;
     private TimeSpan _unbalancedAt;
     private long _lastTerm;
-    private int _tokens;
+    private long _issuedTerm;
 
     internal PartitionDraft(RecordImage<PartitionState> image, Moment now, PartitionOptions options)
     {
@@ -146,7 +146,7 @@ internal sealed class PartitionDraft
     internal PartitionState Next() => new()
     {
         LastTerm = _lastTerm,
-        Revision = Changed ? _image.VersionAfter(_tokens) : _image.State!.Revision,
+        Revision = Changed ? _image.VersionAfter(_issuedTerm) : _image.State!.Revision,
         ChangedAt = Changed ? _now.Utc : _image.State!.ChangedAt,
         Members = [.. _members.Values],
         Partitions = [.. _slots],
@@ -155,7 +155,7 @@ internal sealed class PartitionDraft
     };
 
     internal Decision<PartitionState, TReply> Write<TReply>(PartitionState next, TReply reply) => Decide.Write(
-        next, reply, [.. _events], Changed ? DueChange.In(_options.IdleRetention) : DueChange.Keep, _tokens);
+        next, reply, [.. _events], Changed ? DueChange.In(_options.IdleRetention) : DueChange.Keep, _issuedTerm);
 
     private void Revoke(int partition, List<PartitionEventData> revoked)
     {
@@ -183,7 +183,7 @@ internal sealed class PartitionDraft
 
     private long NextTerm()
     {
-        _tokens++;
-        return _lastTerm = _image.TokenAfter(_lastTerm);
+        _lastTerm = _image.TokenAfter(_lastTerm, _now);
+        return _issuedTerm = _lastTerm;
     }
 }

@@ -116,7 +116,7 @@ internal sealed class PartitionWorld
             Reply = new PartitionReply.Left(Ended: false),
             Writes = decision.Writes,
             Next = decision.Next,
-            Tokens = decision.Tokens,
+            VersionMin = decision.VersionMin,
         };
     });
 

@@ -112,7 +112,7 @@ public sealed class LossTests(SharedPostgres postgres) : IDisposable
             (addresses, lost) = ([store.Addresses[0], Through(store.Addresses[1], LoopbackPorts.Next())], store.Ids[1]);
         }
 
-        var recovery = new Recovery(TimeSpan.Zero, above, Pauses: true);
+        var recovery = new Recovery(TimeSpan.Zero, above);
         var location = StoreLocation.Find(null, addresses);
         var partly = await Assert.ThrowsAsync<StoreTaskException>(() => RestoredCommand.RunAsync(location, recovery, TestLocation.Silent));
         await using var silo = await OnPostgresAsync(addresses);

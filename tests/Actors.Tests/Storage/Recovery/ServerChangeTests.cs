@@ -56,6 +56,7 @@ public sealed class ServerChangeTests : IAsyncLifetime
             Assert.Equal(isPurged ? ["new"] : ["old2", "new"], await silo.EventsAfterAsync(cursor));
             Assert.Equal(writers, await SqlAsync(target, RowWriters));
             Assert.Equal(isStamped, silo.EpochOf("a") > 0);
+            Assert.Equal(isStamped, silo.HoldLeft("a") == StoreRecovery.Endless);
         }
     }
 
@@ -109,6 +110,7 @@ public sealed class ServerChangeTests : IAsyncLifetime
 
         SwitchTo(copy);
         Assert.True(await silo.WriteSoonAsync("a") > 2);
+        Assert.Equal(StoreRecovery.Endless, silo.HoldLeft("a"));
     }
 
     [Theory]
@@ -132,6 +134,7 @@ public sealed class ServerChangeTests : IAsyncLifetime
         await using var starting = await OnPostgresAsync(Address);
         Assert.Equal(recovers, starting.EpochOf("a") > 0);
         Assert.Equal(recovers, starting.HoldLeft("a") > TimeSpan.Zero);
+        Assert.NotEqual(StoreRecovery.Endless, starting.HoldLeft("a"));
     }
 
     [Fact]
