@@ -42,6 +42,7 @@ public sealed class RestoreTests
             await postgres.ExecuteAsync("drop database actors", Cancel);
             await postgres.ExecuteAsync("alter database backup rename to actors", Cancel);
         });
+        await ResumeAsync(silo);
         await AddAsync(silo, handled);
 
         Assert.Equal("active", (await silo.Http.OkAsync(HttpMethod.Get, "/v1/subscriptions/copy")).Text("status"));
@@ -80,6 +81,7 @@ public sealed class RestoreTests
             await postgres.ExecuteAsync($"drop database {other}", Cancel);
             await postgres.ExecuteAsync($"alter database backup rename to {other}", Cancel);
         });
+        await ResumeAsync(silo);
         await AddAsync(silo, handled);
 
         Assert.Equal("active", (await silo.Http.OkAsync(HttpMethod.Get, "/v1/subscriptions/copy")).Text("status"));
@@ -100,6 +102,8 @@ public sealed class RestoreTests
         // Until the progress is saved, an event may arrive again.
         await Task.Delay(TimeSpan.FromSeconds(3), Cancel);
     }
+
+    private static async Task ResumeAsync(NodeProcess silo) => await silo.Http.OkAsync(HttpMethod.Post, "/v1/store/actions/resume", new { });
 
     private static async Task RestartAsync(NodeProcess silo, Func<Task> whileStopped)
     {

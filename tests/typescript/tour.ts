@@ -17,7 +17,7 @@ const acquired = await actors.POST("/v1/locks/{name}/leases", {
   body: { owner: "me", ttlSeconds: 30 },
 });
 const lease = acquired.data!;
-expect(lease.fencingToken, 1);
+expect(Number.isSafeInteger(lease.fencingToken) && lease.fencingToken > 0, true);
 const refused = await actors.POST("/v1/locks/{name}/leases", { params: lock, body: { owner: "you", ttlSeconds: 30, mode: "shared" } });
 expect(refused.response.status, 409);
 expect(refused.error!.code, "lock-held");

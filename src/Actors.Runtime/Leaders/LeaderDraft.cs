@@ -166,7 +166,7 @@ internal sealed class LeaderDraft
             {
                 Id = candidate.Id,
                 Owner = candidate.Id,
-                Token = _image.TokenAfter(_state.LastTerm, _now),
+                Token = _image.TokenAfter(_state.LastTerm),
                 Ttl = candidate.Ttl,
                 AcquiredAt = _now.Utc,
                 By = candidate.By,

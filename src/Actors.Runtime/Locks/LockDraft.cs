@@ -321,7 +321,7 @@ internal sealed class LockDraft
         }
     }
 
-    private long NextToken() => _issuedToken = _image.TokenAfter(State.LastToken, Now);
+    private long NextToken() => _issuedToken = _image.TokenAfter(State.LastToken);
 
     private bool IsDelayed(string owner) => State.Delay is { } delay && delay.Owner != owner && !LockTimes.HasEnded(delay, Now);
 

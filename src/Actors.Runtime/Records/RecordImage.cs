@@ -1,5 +1,3 @@
-using Actors.Storage;
-
 namespace Actors.Records;
 
 /// <summary>
@@ -10,22 +8,24 @@ namespace Actors.Records;
 internal readonly record struct RecordImage<TState>(TState? State, long Version, long Epoch = 0)
     where TState : class
 {
+    /// <summary>
+    /// A number from the database's clock when the record was loaded. It is above all tokens that the store may have lost unnoticed.
+    /// </summary>
+    public long TokenFloor { get; init; }
+
     public bool Exists => State is not null;
 
     /// <summary>Returns the version of the next command. If that issues tokens, <paramref name="versionMin"/> is the last one.</summary>
     public long VersionAfter(long versionMin = 0) => Math.Max(checked(Math.Max(Version, Epoch) + 1), versionMin);
 
-    /// <summary>
-    /// Returns the fencing token or term that follows <paramref name="last"/>. It keeps up with the database's clock, so it is also above
-    /// those that the store has lost unnoticed.
-    /// </summary>
-    public long TokenAfter(long last, Moment now) => checked(Math.Max(Math.Max(last, Epoch), Epochs.TokenFloorAt(now.Utc)) + 1);
+    /// <summary>Returns the fencing token or term that follows <paramref name="last"/>.</summary>
+    public long TokenAfter(long last) => checked(Math.Max(last, Math.Max(Epoch, TokenFloor)) + 1);
 
     /// <summary>Whether a fencing token or term was issued before the last recovery. Its lease is never renewed or confirmed.</summary>
     public bool IsVoid(long token) => token > 0 && token <= Epoch;
 
     /// <summary>Returns the image after a command that writes.</summary>
-    public RecordImage<TState> After(TState? next, long versionMin = 0) => new(next, VersionAfter(versionMin), Epoch);
+    public RecordImage<TState> After(TState? next, long versionMin = 0) => this with { State = next, Version = VersionAfter(versionMin) };
 }
 
 /// <summary>What one command has made of a record, and when it was decided.</summary>

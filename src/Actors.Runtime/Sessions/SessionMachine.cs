@@ -26,7 +26,7 @@ internal static class SessionMachine
         {
             Id = id,
             Owner = command.Owner,
-            Token = image.TokenAfter(image.Version, now),
+            Token = image.TokenAfter(image.Version),
             By = by.Name,
             Ttl = command.Ttl,
             AcquiredAt = now.Utc,

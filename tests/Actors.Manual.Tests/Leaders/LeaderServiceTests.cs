@@ -24,18 +24,18 @@ public sealed class LeaderServiceTests
         await using var app = builder.Build();
         await app.StartAsync();
         var outbox = (Outbox)app.Services.GetRequiredService<IOutbox>();
-        await Eventually.HoldsAsync(() => outbox.Terms.ContainsKey(1));
+        await Eventually.HoldsAsync(() => !outbox.Terms.IsEmpty);
         await app.StopAsync();
     }
 
     [Fact]
     public async Task A_service_that_throws_runs_again_in_a_new_term()
     {
-        var outbox = new Outbox { FailingTerm = 1 };
+        var outbox = new Outbox { FailsFirstTerm = true };
 
         await using var host = await StartMailerAsync(outbox);
 
-        await Eventually.HoldsAsync(() => outbox.Terms.ContainsKey(2));
+        await Eventually.HoldsAsync(() => outbox.Terms.Count >= 2);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class LeaderServiceTests
     {
         await using var host = await ActorsTestHost.StartAsync(silo: silo => silo.Services.AddLeaderService<Once>("once"));
 
-        await Eventually.ReadAsync(() => host.Client.Leaders.DescribeAsync("once"), role => role.Term >= 2);
+        await Eventually.ReadAsync(() => host.Client.Leaders.DescribeAsync("once"), role => role.Terms.Length >= 2);
     }
 
     [Fact]
@@ -51,11 +51,11 @@ public sealed class LeaderServiceTests
     {
         var outbox = new Outbox();
         await using var host = await StartMailerAsync(outbox);
-        await Eventually.HoldsAsync(() => outbox.Terms.ContainsKey(1));
+        await Eventually.HoldsAsync(() => !outbox.Terms.IsEmpty);
 
         await host.AdvanceAsync(TimeSpan.FromMinutes(1));
 
-        await Eventually.HoldsAsync(() => outbox.Terms[1].IsCancellationRequested);
+        await Eventually.HoldsAsync(() => outbox.Terms[outbox.Terms.Keys.Min()].IsCancellationRequested);
     }
 
     [Fact]
@@ -82,12 +82,12 @@ public sealed class LeaderServiceTests
     {
         public ConcurrentDictionary<long, CancellationToken> Terms { get; } = [];
 
-        public long FailingTerm { get; init; }
+        public bool FailsFirstTerm { get; init; }
 
         public Task SendPendingAsync(long fencingToken, CancellationToken cancellationToken)
         {
             Terms[fencingToken] = cancellationToken;
-            return fencingToken == FailingTerm ? throw new IOException("The mail server is down.") : Task.CompletedTask;
+            return FailsFirstTerm && Terms.Count == 1 ? throw new IOException("The mail server is down.") : Task.CompletedTask;
         }
     }
 

@@ -30,7 +30,7 @@ public sealed class BackupTests(SharedPostgres server)
         Assert.Equal(await source.RecordsAsync(), await target.RecordsAsync());
         Assert.Equal(80, (await target.QueryAsync("select tag from record_tag")).Count);
         Assert.Equal(source.Databases.Select(_ => $"{epoch}"), await target.MetaAsync(MetaKeys.Epoch));
-        Assert.Equal(source.Databases.Select(_ => "7"), await target.MetaAsync(MetaKeys.Hold));
+        Assert.Equal(source.Databases.Select(_ => DatabaseEpoch.Pause("7")), await target.MetaAsync(MetaKeys.Hold));
         Assert.Empty(await target.MetaAsync(MetaKeys.Restored));
         var times = (await source.MetaAsync(MetaKeys.BackupAt)).Select(time => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture));
         Assert.Equal(source.Databases.Select(_ => backup.Manifest.CreatedAt), times);

@@ -74,7 +74,7 @@ public sealed class StoreCommandTests(SharedPostgres server)
         var output = await RunAsync("""
             mkdir disk; unshare --mount bash <<'END'
             mount -t tmpfs -o size=$(stat -c %s "$backup/database-1.sqlite") tmpfs disk
-            actors store restore "$backup" --data disk/data >out 2>&1; echo $? $(grep -c Raising out)
+            actors store restore "$backup" --data disk/data >out 2>&1; echo $? $(grep -c 'cannot be paused' out)
             cp "$backup/database-1.sqlite" disk/actors.db; mount -o remount,ro disk
             actors store import disk --database "$database" >out 2>&1; echo $? $(grep -c 'Read-only file system' out)
             END

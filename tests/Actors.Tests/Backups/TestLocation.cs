@@ -68,6 +68,13 @@ internal sealed class TestLocation(StoreCopy[] databases) : IDisposable
     internal Task<long> RestoreAsync(string folder, IProgress<StoreProgress>? progress = null)
         => RestoreCommand.RunAsync(Backup.Open(folder), Location, new Recovery(TimeSpan.FromSeconds(7)), progress ?? Silent);
 
+    internal async Task RestoreAndResumeAsync(string folder)
+    {
+        await RestoreAsync(folder);
+        await using var store = await OpenAsync();
+        await new StorePause(store).ResumeAsync(Cancel);
+    }
+
     /// <summary>Returns the rows of all databases.</summary>
     internal async Task<List<string>> QueryAsync(string sql)
         => [.. (await Task.WhenAll(databases.Select(database => database.QueryAsync(sql)))).SelectMany(rows => rows)];

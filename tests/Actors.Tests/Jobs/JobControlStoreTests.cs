@@ -31,7 +31,7 @@ public sealed class JobControlStoreTests(SharedPostgres postgres)
         }
 
         source.BackUp();
-        await target.RestoreAsync(source.Folder);
+        await target.RestoreAndResumeAsync(source.Folder);
         await using var restored = await StartAsync(target);
         await restored.SettleAsync(cancellationToken: Cancel);
 
@@ -69,7 +69,7 @@ public sealed class JobControlStoreTests(SharedPostgres postgres)
         }
 
         source.BackUp();
-        await target.RestoreAsync(source.Folder);
+        await target.RestoreAndResumeAsync(source.Folder);
         await using var restored = await StartAsync(target);
         await restored.AdvanceAsync(TimeSpan.FromHours(25));
         await restored.SettleAsync(cancellationToken: Cancel);

@@ -201,16 +201,16 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     [Fact]
     public async Task A_hand_off_names_the_successor_and_a_resignation_without_one_has_no_body()
     {
-        await CampaignAsync("hand-off", "a", "{}");
+        var term = (await CampaignAsync("hand-off", "a", "{}")).GetProperty("term").GetInt64();
         await CampaignAsync("hand-off", "b", "{}");
         await CampaignAsync("hand-off", "c", "{}");
         using var stale = await node.Http.DeleteAsync("/v1/roles/hand-off/candidates/a?term=0&handOffTo=c", Cancel);
         Assert.False((await stale.Content.ReadFromJsonAsync<JsonElement>(Cancel)).TryGetProperty("endedTerm", out _));
-        using var response = await node.Http.DeleteAsync("/v1/roles/hand-off/candidates/a?term=1&handOffTo=c", Cancel);
+        using var response = await node.Http.DeleteAsync($"/v1/roles/hand-off/candidates/a?term={term}&handOffTo=c", Cancel);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         var left = await response.Content.ReadFromJsonAsync<JsonElement>(Cancel);
         Assert.Equal(
-            (1, "c", 2),
+            (term, "c", term + 1),
             (left.GetProperty("endedTerm").GetInt64(), left.GetProperty("successor").GetString(), left.GetProperty("successorTerm").GetInt64()));
         var terms = (await GetAsync("/v1/roles/hand-off/terms")).GetProperty("items");
         Assert.Equal((0, false), (terms[0].GetProperty("gapMs").GetInt64(), terms[1].TryGetProperty("gapMs", out _)));
@@ -219,8 +219,8 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     [Fact]
     public async Task A_value_is_proclaimed_under_the_term_and_not_under_another()
     {
-        await CampaignAsync("proclaim", "a", """{"value": "first"}""");
-        using var proclaimed = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", """{"candidate": "a", "term": 1, "value": "second"}""");
+        var term = (await CampaignAsync("proclaim", "a", """{"value": "first"}""")).GetProperty("term").GetInt64();
+        using var proclaimed = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", $$"""{"candidate": "a", "term": {{term}}, "value": "second"}""");
         Assert.Equal(HttpStatusCode.OK, proclaimed.StatusCode);
         var role = await GetAsync("/v1/roles/proclaim");
         Assert.Equal("second", role.GetProperty("value").GetString());
@@ -228,9 +228,9 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
             role.GetProperty("version").GetInt64(), (await proclaimed.Content.ReadFromJsonAsync<JsonElement>(Cancel)).GetProperty("version").GetInt64());
         using var stale = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", """{"candidate": "a", "term": 2, "value": "x"}""");
         await AssertProblemAsync(stale, 409, "not-leader");
-        using var other = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", """{"candidate": "b", "term": 1, "value": "x"}""");
+        using var other = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", $$"""{"candidate": "b", "term": {{term}}, "value": "x"}""");
         await AssertProblemAsync(other, 409, "not-leader");
-        using var none = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", """{"candidate": "a", "term": 1, "value": null}""");
+        using var none = await SendAsync(HttpMethod.Put, "/v1/roles/proclaim/value", $$"""{"candidate": "a", "term": {{term}}, "value": null}""");
         Assert.False((await GetAsync("/v1/roles/proclaim")).TryGetProperty("value", out _));
     }
 
@@ -247,15 +247,15 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
         Assert.Equal(
             """{"selection":"preferred","preferredLabels":[{"zone":"x"}],"preemption":true,"yieldGraceSeconds":15,"minTenureSeconds":0,"seats":2}""",
             (await GetAsync("/v1/roles/seats/policy")).GetRawText());
-        await CampaignAsync("seats", "a", "{}");
+        var term = (await CampaignAsync("seats", "a", "{}")).GetProperty("term").GetInt64();
         await CampaignAsync("seats", "b", """{"labels": {"zone": "x"}}""");
         Assert.False((await CampaignAsync("seats", "c", """{"labels": {"zone": "x"}}""")).GetProperty("isLeader").GetBoolean());
-        var told = await CampaignAsync("seats", "a", """{"expectedTerm": 1}""");
+        var told = await CampaignAsync("seats", "a", $$"""{"expectedTerm": {{term}} }""");
         Assert.Equal("preempted", told.GetProperty("yieldRequested").GetProperty("reason").GetString());
         Assert.Equal(JsonValueKind.String, told.GetProperty("yieldRequested").GetProperty("until").ValueKind);
         var leaders = (await GetAsync("/v1/roles/seats")).GetProperty("leaders");
         Assert.Equal(
-            [("a", 1L, true), ("b", 2L, false)],
+            [("a", term, true), ("b", term + 1, false)],
             leaders.EnumerateArray().Select(one => (
                 one.GetProperty("candidate").GetString(), one.GetProperty("term").GetInt64(), one.TryGetProperty("yieldRequested", out _))));
         using var late = await SendCampaignAsync("seats", "a", """{"expectedTerm": 7}""");
@@ -297,16 +297,16 @@ public sealed class LeaderEndpointTests(LeaderEndpointTests.Node node) : IClassF
     [Fact]
     public async Task An_observation_streams_each_version_with_its_id_and_resumes_after_the_last()
     {
-        await CampaignAsync("stream", "a", """{"value": "one"}""");
+        var term = (await CampaignAsync("stream", "a", """{"value": "one"}""")).GetProperty("term").GetInt64();
         using var first = await StreamAsync("stream", lastEventId: null);
         Assert.Equal("text/event-stream", first.Content.Headers.ContentType?.MediaType);
         using var events = new StreamReader(await first.Content.ReadAsStreamAsync(Cancel));
         var (id, role) = await NextEventAsync(events);
-        Assert.Equal(("1", "a", "one"), (id, role.GetProperty("leader").GetString(), role.GetProperty("value").GetString()));
+        Assert.Equal(($"{term}", "a", "one"), (id, role.GetProperty("leader").GetString(), role.GetProperty("value").GetString()));
         await CampaignAsync("stream", "b", "{}");
         using var resigned = await node.Http.DeleteAsync("/v1/roles/stream/candidates/a", Cancel);
         var (second, next) = await NextEventAsync(events);
-        Assert.Equal((2, "b"), (next.GetProperty("term").GetInt64(), next.GetProperty("leader").GetString()));
+        Assert.Equal((term + 1, "b"), (next.GetProperty("term").GetInt64(), next.GetProperty("leader").GetString()));
 
         using var resumed = await StreamAsync("stream", lastEventId: id);
         using var again = new StreamReader(await resumed.Content.ReadAsStreamAsync(Cancel));

@@ -152,7 +152,7 @@ public sealed class LeaderFindingTests
         await leaders.HeartbeatAsync("r", new Campaign { Candidate = "a" }, Cancel);
         var seen = await leaders.DescribeAsync("r", Cancel);
         var next = leaders.ObserveAsync("r", seen.Version, Cancel).FirstAsync(Cancel);
-        await leaders.ProclaimAsync("r", new Proclaim { Candidate = "a", Term = 1, Value = "here" }, Cancel);
+        await leaders.ProclaimAsync("r", new Proclaim { Candidate = "a", Term = seen.Term, Value = "here" }, Cancel);
         Assert.Equal("here", (await next).Value);
         Assert.Equal("here", (await leaders.ObserveAsync("r", seen.Version, Cancel).FirstAsync(Cancel)).Value);
     }

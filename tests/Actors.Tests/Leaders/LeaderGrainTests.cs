@@ -16,9 +16,10 @@ public sealed class LeaderGrainTests
     public async Task A_role_outlives_its_node_and_its_lease_is_counted_anew()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);
+        long firstTerm;
         await using (var first = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database)))
         {
-            Assert.IsType<LeaderReply.Leading>(await first.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel));
+            firstTerm = Assert.IsType<LeaderReply.Leading>(await first.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel)).Term;
         }
 
         await using var second = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
@@ -26,7 +27,7 @@ public sealed class LeaderGrainTests
         await second.Client.Leaders.ResignAsync("r", "b", term: 0, Cancel);
         await second.AdvanceAsync(TimeSpan.FromSeconds(70));
         await using var handle = await second.Client.Leaders.CampaignAsync("r", "b", cancellationToken: Cancel);
-        Assert.Equal(2, handle.Term);
+        Assert.True(handle.Term > firstTerm);
     }
 
     [Fact]
@@ -37,9 +38,8 @@ public sealed class LeaderGrainTests
         var faults = 0;
         database.OnCommit = writes => writes.Any(write => write.Key.Kind == "role") && faults++ == 0 ? CommitFault.ThrowAfter : CommitFault.None;
         var reply = Assert.IsType<LeaderReply.Leading>(await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel));
-        Assert.Equal(1, reply.Term);
         Assert.True(faults >= 2);
-        Assert.Single((await node.Client.Leaders.DescribeAsync("r", Cancel)).Terms);
+        Assert.Equal(reply.Term, Assert.Single((await node.Client.Leaders.DescribeAsync("r", Cancel)).Terms).Term);
     }
 
     [Fact]
@@ -71,14 +71,14 @@ public sealed class LeaderGrainTests
             Key = key,
             Action = WriteAction.Update,
             ExpectedVersion = row.Version,
-            State = """{"lastTerm":1,"revision":2,"terms":[]}""",
+            State = $$"""{"lastTerm":{{seen.Term}},"revision":{{seen.Version + 1}},"terms":[]}""",
             Status = "free",
         };
         Assert.Equal([WriteResult.Committed], await database.CommitAsync([foreign]));
 
         // The leader's heartbeat is a write, so it finds out at once.
         var reply = Assert.IsType<LeaderReply.Leading>(await node.Client.Leaders.HeartbeatAsync("r", For("a"), Cancel));
-        Assert.Equal(2, reply.Term);
+        Assert.True(reply.Term > seen.Term);
         Assert.NotEqual(seen.Version, (await watching.WaitAsync(TimeSpan.FromSeconds(4), Cancel)).Version);
     }
 
@@ -88,11 +88,11 @@ public sealed class LeaderGrainTests
         await using var node = await ActorsTestHost.StartAsync();
         var leaders = node.Client.Leaders;
         await leaders.SetPolicyAsync("r", new LeaderPolicy { Seats = 2 }, Cancel);
-        await leaders.HeartbeatAsync("r", For("kept"), Cancel);
+        var first = Assert.IsType<LeaderReply.Leading>(await leaders.HeartbeatAsync("r", For("kept"), Cancel)).Term;
         await leaders.HeartbeatAsync("r", For("silent") with { Ttl = TimeSpan.FromSeconds(1) }, Cancel);
         await leaders.HeartbeatAsync("r", For("next"), Cancel);
         var seen = await leaders.ObserveAsync("r", Cancel).FirstAsync(role => role.Leader == "next", Cancel);
-        Assert.Equal([("kept", 1L), ("next", 3L)], seen.Leaders.Select(leader => (leader.Candidate, leader.Term)));
+        Assert.Equal([("kept", first), ("next", first + 2)], seen.Leaders.Select(leader => (leader.Candidate, leader.Term)));
         Assert.Equal(("silent", LeaderTermEnd.Expired), (seen.Terms[1].Leader, seen.Terms[1].End));
     }
 

@@ -126,13 +126,13 @@ public sealed class LeaderNameTests
 
         Assert.Equal(428, await SendAsync(node, HttpMethod.Post, "handovers", ifMatch: null));
         Assert.Equal(412, await SendAsync(node, HttpMethod.Post, "handovers", "\"7\""));
-        Assert.Equal(202, await SendAsync(node, HttpMethod.Post, "handovers", "\"1\""));
+        Assert.Equal(202, await SendAsync(node, HttpMethod.Post, "handovers", $"\"{first.Term}\""));
         Assert.Equal("it hangs", (await node.Client.Leaders.DescribeAsync("job", Cancel)).Leaders[0].YieldRequested!.Detail);
         Assert.Equal(428, await BreakAsync(node, ifMatch: null));
         Assert.Equal(412, await BreakAsync(node, "\"7\""));
-        Assert.Equal(204, await BreakAsync(node, "\"1\""));
+        Assert.Equal(204, await BreakAsync(node, $"\"{first.Term}\""));
         await using var second = await next;
-        Assert.Equal(2, second.Term);
+        Assert.Equal(first.Term + 1, second.Term);
         var terms = await node.Http.GetStringAsync("/v1/roles/job/terms", Cancel);
         Assert.Contains("\"end\":\"broken\"", terms, StringComparison.Ordinal);
         Assert.Contains("\"reason\":\"it hangs\"", terms, StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
 using Actors.Leaders;
 using Actors.Storage.Memory;
 using Actors.Testing;
@@ -264,7 +265,7 @@ public sealed class LeaderServiceTests
         await first.StopAsync(Cancel);
         Assert.Equal("second", (await node.Client.Leaders.DescribeAsync("work", Cancel)).Leader);
         await board.WaitAsync("second starts in 2", Cancel);
-        Assert.Contains("\"lastTerm\":2", states.First(), StringComparison.Ordinal);
+        Assert.Equal(2, board.NumberOf((long)JsonNode.Parse(states.First())!["lastTerm"]!));
         Assert.Equal([0L, null], (await node.Client.Leaders.DescribeAsync("work", Cancel)).Terms.Select(term => term.GapMs));
         await second.StopAsync(Cancel);
     }
@@ -313,6 +314,7 @@ public sealed class LeaderServiceTests
     internal sealed class Board
     {
         private readonly List<string> _lines = [];
+        private long? _firstTerm;
 
         internal TaskCompletionSource MayEnd { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -329,6 +331,12 @@ public sealed class LeaderServiceTests
             {
                 lock (_lines) return [.. _lines];
             }
+        }
+
+        /// <summary>Counts from the first term that a worker has had.</summary>
+        internal long NumberOf(long term)
+        {
+            lock (_lines) return term - (_firstTerm ??= term) + 1;
         }
 
         internal void Write(string line)
@@ -352,8 +360,9 @@ public sealed class LeaderServiceTests
     {
         public async Task RunAsync(LeaderContext context, CancellationToken stopping)
         {
-            board.Write($"{context.Candidate} starts in {context.Term}");
-            if (board.Throws && context.Term < 3) throw new InvalidOperationException("The work failed.");
+            var term = board.NumberOf(context.Term);
+            board.Write($"{context.Candidate} starts in {term}");
+            if (board.Throws && term < 3) throw new InvalidOperationException("The work failed.");
             if (board.Instead is { } run)
             {
                 await run(stopping);

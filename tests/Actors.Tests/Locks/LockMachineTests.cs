@@ -22,7 +22,7 @@ public sealed class LockMachineTests
         Assert.Equal(42, granted.FencingToken);
         Assert.Equal(42, _image.Version);
         Assert.Equal(DueChange.In(Idle), _last.Due);
-        Assert.Equal(1, _last.VersionMin);
+        Assert.Equal(42, _last.VersionMin);
     }
 
     [Fact]

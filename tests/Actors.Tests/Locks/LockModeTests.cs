@@ -37,7 +37,7 @@ public sealed class LockModeTests
         _line.RemoveAt(0);
         Release("w");
         Assert.Equal(["r2", "r3"], Holders());
-        Assert.Equal(2, _last.VersionMin);
+        Assert.Equal(_image.State!.LastToken, _last.VersionMin);
         Assert.Equal(_image.State!.LastToken, _image.State.Holders[1].Token);
     }
 

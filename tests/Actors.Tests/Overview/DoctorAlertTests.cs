@@ -37,7 +37,7 @@ public sealed partial class DoctorAlertTests
         await SendAsync(host, HttpMethod.Put, "/v1/roles/mailer/candidates/a", """{"ttlSeconds":60}""");
         await SendAsync(host, HttpMethod.Delete, "/v1/roles/mailer/candidates/a");
         await SendAsync(host, HttpMethod.Put, "/v1/schedules/weekdays", """
-            {"cron":"0 0 9 ? * 2-6","to":{"command":{"type":"counter","id":"a","name":"add","body":{"amount":1}}}}
+            {"cron":"0 9 * * *","endsAt":"2020-01-01T00:00:00Z","to":{"command":{"type":"counter","id":"a","name":"add","body":{"amount":1}}}}
             """);
 
         var counts = await ReadAsync(host, found => found.ContainsKey("unknown"));

@@ -63,7 +63,7 @@ public sealed class LegacyRowTests(LegacyNode node) : IClassFixture<LegacyNode>
         await node.SendAsync(409, "POST", path, other);
         await node.SendAsync(204, "DELETE", $"{path}/{last}");
 
-        Assert.Equal(3, (int)(await node.SendAsync(201, "POST", path, other))["fencingToken"]!);
+        Assert.True((long)(await node.SendAsync(201, "POST", path, other))["fencingToken"]! > 2);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Actors.Cli.Store;
 using Actors.Tests.Backups;
 using Actors.Tests.Compatibility;
@@ -98,6 +99,9 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
         await RestoreCommand.RunAsync(backup, target.Location, new Recovery(TimeSpan.Zero), TestLocation.Silent);
 
         var recording = Recording.Read(Recordings.PathOf(release, shape.Stories));
-        await RecordedSilo.PlayAsync(target.Databases, RestoredStories.Of(recording));
+        await using var node = await RecordedSilo.StartNodeAsync(target.Databases, recording);
+        var resume = new Story([new StoryStep("POST /v1/store/actions/resume", 200) { Body = new JsonObject() }]);
+        await new StoryPlayer(node.Http, recording.OwnerToken).PlayAsync(new Dictionary<string, Story> { ["resume"] = resume });
+        await RecordedSilo.CheckAsync(node.Http, target.Databases, RestoredStories.Of(recording));
     }
 }

@@ -27,9 +27,14 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
     private async Task<string?> FindDifferenceAsync(string name, Story story)
     {
         var kept = "";
+        string Fill(string text) => text.Replace("{kept}", kept, StringComparison.Ordinal);
         foreach (var written in story.Steps)
         {
-            var step = written with { Send = written.Send.Replace("{kept}", kept, StringComparison.Ordinal) };
+            var step = written with
+            {
+                Send = Fill(written.Send),
+                Headers = written.Headers?.ToDictionary(header => header.Key, header => Fill(header.Value)),
+            };
             var tries = 0;
             try
             {

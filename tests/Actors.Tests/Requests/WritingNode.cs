@@ -13,7 +13,7 @@ namespace Actors.Tests.Requests;
 public sealed class WritingNode : IAsyncLifetime
 {
     internal const string Schedule = "{'cron':'@yearly','to':{'command':{'type':'counter','id':'run','name':'add','body':{'amount':1}}}}";
-    internal const string Subscription = "{'events':{'kind':'entity/none'},'to':{'pull':{}}}";
+    internal const string Subscription = "{'events':{'kind':'lock'},'to':{'pull':{}}}";
     internal const string Lease = "{'owner':'a','ttlSeconds':300}";
 
     private readonly GuardedSagaNode _node = new();

@@ -47,7 +47,7 @@ public sealed class WritingRouteTests(WritingNode node) : IClassFixture<WritingN
         ["PutDocument"] = "{'a':2}",
         ["PatchDocument"] = "{'a':3}",
         ["PutSchedule"] = WritingNode.Schedule.Replace("@yearly", "@monthly", StringComparison.Ordinal),
-        ["PutSubscription"] = WritingNode.Subscription.Replace("none", "other", StringComparison.Ordinal),
+        ["PutSubscription"] = WritingNode.Subscription.Replace("lock", "role", StringComparison.Ordinal),
     };
 
     [Theory]

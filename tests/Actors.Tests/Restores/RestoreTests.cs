@@ -31,8 +31,8 @@ public sealed class RestoreTests
         long[] issued = [.. await IssueAsync(node, "old"), .. await IssueAsync(node, "later")];
         for (var restores = 0; restores < 2; restores++)
         {
-            await node.RestoreAsync();
-            await node.EndHoldAsync();
+            await node.RestorePausedAsync();
+            await node.ResumeAsync();
             long[] next = [.. await IssueAsync(node, "old"), .. await IssueAsync(node, "later")];
             Assert.All(next, number => Assert.InRange(number, issued.Max() + 1, 1L << 53));
             issued = next;

@@ -45,8 +45,10 @@ internal sealed class RestoredNode : IAsyncDisposable
     internal async Task RestoreAsync()
     {
         await PutBackAsync();
-        await new StorePause(Host.Services.GetRequiredService<RecordStore>()).ResumeAsync(Cancel);
+        await ResumeAsync();
     }
+
+    internal Task ResumeAsync() => new StorePause(Host.Services.GetRequiredService<RecordStore>()).ResumeAsync(Cancel);
 
     /// <summary>Stops the node, puts the backup with its mark in place, and starts a new node.</summary>
     internal async Task PutBackAsync()

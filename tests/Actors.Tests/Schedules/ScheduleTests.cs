@@ -244,17 +244,17 @@ public sealed class ScheduleTests : IAsyncLifetime
 
     [Fact]
     [SecondTier]
-    public async Task The_command_shows_the_meaning_and_the_doctor_names_a_schedule_that_was_probably_misread()
+    public async Task The_command_shows_the_meaning_and_the_doctor_names_a_schedule_that_has_ended_before_it_was_set()
     {
         var weekdays = Counting with { Interval = null, Cron = "0 30 19 ? * 2-6" };
-        await Schedules.PutAsync("unnamed", weekdays, Cancel);
+        await Schedules.PutAsync("past", Counting with { EndsAt = DateTimeOffset.UnixEpoch.AddYears(50) }, Cancel);
         await Schedules.PutAsync("named", weekdays with { Dialect = CronDialect.Quartz }, Cancel);
         using var script = new Script();
 
         var output = await script.RunAsync(_host.Http.BaseAddress!, "actors schedule list; actors doctor | grep schedule");
 
         Assert.Matches(@"\nnamed .*At 19:30 on Monday to Friday \(UTC\)\n", output);
-        Assert.Matches("problem +Check the times of the schedule 'unnamed'.*Tuesday to Saturday.*Quartz.*Monday to Friday", output);
+        Assert.Matches("problem +Check the times of the schedule 'past'.*no occurrence left", output);
         Assert.DoesNotContain("'named'", output, StringComparison.Ordinal);
     }
 

@@ -64,12 +64,13 @@ public sealed class SessionGrainTests(SessionNode node)
     public async Task An_activation_that_was_overtaken_cannot_renew_and_does_not_tell_of_an_end()
     {
         var id = await node.OpenAsync();
+        var token = (await node.Host.Client.Sessions.RenewAsync(id, cancellationToken: Cancel)).Token;
         await OverwriteAsync(id);
 
         // The store refuses the first activation's renewal; a repeat finds the next one.
         var fault = await Assert.ThrowsAsync<RecordFaultException>(() => node.Grain(id).RenewAsync(new RenewSession(), Cancel));
         Assert.Equal(ActorsErrorCode.Fenced, fault.Code);
-        Assert.Equal(1, (await node.Host.Client.Sessions.RenewAsync(id, cancellationToken: Cancel)).Token);
+        Assert.Equal(token, (await node.Host.Client.Sessions.RenewAsync(id, cancellationToken: Cancel)).Token);
     }
 
     [Fact]

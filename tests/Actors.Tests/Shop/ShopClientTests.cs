@@ -35,7 +35,7 @@ public sealed class ShopClientTests
 
         Assert.Equal((8, 2), (level.Available, level.Reserved));
         await order.ResultAsync();
-        Assert.Equal([1], _reports);
+        Assert.True(Assert.Single(_reports) > 0);
         await Mailed.Task.WaitAsync(Eventually.DefaultTimeout, TestContext.Current.CancellationToken);
     }
 

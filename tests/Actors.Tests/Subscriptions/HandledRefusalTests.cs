@@ -116,7 +116,8 @@ public sealed class HandledRefusalTests(HandledRefusalTests.Node node) : IClassF
                     await new TaskCompletionSource().Task;
                     break;
                 case "handles-one-of-two":
-                    await Task.WhenAll(TryTakeAsync(), TakeAsync($"{key}-other"));
+                    // The one that escapes is sent first, so no refusal can have arrived before it.
+                    await Task.WhenAll(TakeAsync($"{key}-other"), TryTakeAsync());
                     break;
                 case "wraps-it":
                     throw new InvalidOperationException("Nothing is there.", await Record.ExceptionAsync(() => TakeAsync(key)));

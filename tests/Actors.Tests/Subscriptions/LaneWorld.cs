@@ -72,7 +72,7 @@ internal sealed class LaneWorld
 
     internal void Act(SubscriptionVerb verb, Guid? eventId = null, string to = "")
     {
-        var command = new ActOnSubscription { Verb = verb, EventId = eventId };
+        var command = new ActOnSubscription { Verb = verb, EventId = eventId, To = to };
         Assert.IsType<SubscriptionReply.Done>(Apply(SubscriptionMachine.Act(_image, command, to, Moment, Describe)));
     }
 

@@ -118,7 +118,7 @@ public sealed class SubscriptionMachineTests
 
     private SubscriptionReply Decide(SubscriptionVerb verb, string to = "", Guid? id = null)
     {
-        var decision = SubscriptionMachine.Act(_image, new ActOnSubscription { Verb = verb, EventId = id }, to, Now, Describe);
+        var decision = SubscriptionMachine.Act(_image, new ActOnSubscription { Verb = verb, EventId = id, To = to }, to, Now, Describe);
         Apply(decision);
         return decision.Reply;
     }

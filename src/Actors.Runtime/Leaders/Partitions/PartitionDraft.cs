@@ -183,7 +183,7 @@ internal sealed class PartitionDraft
 
     private long NextTerm()
     {
-        _lastTerm = _image.TokenAfter(_lastTerm, _now);
+        _lastTerm = _image.TokenAfter(_lastTerm);
         return _issuedTerm = _lastTerm;
     }
 }

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Text.Json;
 using Actors.Manual.Tests.Pages;
 using Actors.Sagas;
@@ -175,6 +176,8 @@ public sealed class DunningTests : IAsyncLifetime
 
         await terminal.RunAsync($"actors store restore '{backup}' --data '{restored}'");
         await using var again = await StartOnAsync(restored);
+        using var resumed = await again.Http.PostAsJsonAsync("/v1/store/actions/resume", new { });
+        resumed.EnsureSuccessStatusCode();
         await CompleteAsync(again);
 
         Assert.Equal([ChargedOnce, ChargedOnce], [_provider.BooksOf("in-backup"), _provider.BooksOf("lost")]);

@@ -51,21 +51,21 @@ public sealed class PartitionGrainTests
         await using var database = new MemoryDatabase(TimeProvider.System);
         await using var node = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
         var groups = node.Client.Leaders.Partitions;
-        Assert.Equal(1, Assert.IsType<PartitionReply.Joined>(await groups.HeartbeatAsync("g", For("a"), Cancel)).Membership);
+        var later = Assert.IsType<PartitionReply.Joined>(await groups.HeartbeatAsync("g", For("a"), Cancel)).Membership + 1;
 
         var key = RecordKey.Create("partition-group", "g");
         await Eventually.HoldsAsync(OvertakeAsync);
 
-        var reply = await groups.HeartbeatAsync("g", For("a") with { Membership = 2 }, Cancel);
-        Assert.Equal(2, Assert.IsType<PartitionReply.Joined>(reply).Membership);
+        var reply = await groups.HeartbeatAsync("g", For("a") with { Membership = later }, Cancel);
+        Assert.Equal(later, Assert.IsType<PartitionReply.Joined>(reply).Membership);
 
         // False if the activation itself has just written.
         async Task<bool> OvertakeAsync()
         {
             var row = (await database.ReadAsync([key], Cancel))[0].Record!;
             var state = JsonNode.Parse(row.State)!;
-            state["lastTerm"] = 2;
-            state["members"]![0]!["lease"]!["token"] = 2;
+            state["lastTerm"] = later;
+            state["members"]![0]!["lease"]!["token"] = later;
             var foreign = new RecordWrite { Key = key, Action = WriteAction.Update, ExpectedVersion = row.Version, State = state.ToJsonString(), KeepsFacets = true };
             return await database.CommitAsync([foreign]) is [WriteResult.Committed];
         }

@@ -159,6 +159,7 @@ internal sealed class PaymentSteps(PaymentWorld world)
         _hasRestored = true;
         world.Store.Restore(backup.File);
         await world.CrashAsync(DowntimeOf(choice));
+        await world.ResumeAsync();
         world.Payments.Clear();
         foreach (var (payment, stop) in backup.Payments)
         {

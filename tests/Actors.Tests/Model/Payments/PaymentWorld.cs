@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Actors.Sagas;
+using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -105,6 +106,8 @@ internal sealed class PaymentWorld : IAsyncDisposable
         await _host.RestartAsync(crash: true);
         return awake;
     }
+
+    internal Task ResumeAsync() => new StorePause(_host.Services.GetRequiredService<RecordStore>()).ResumeAsync(Cancel);
 
     /// <summary>The ids of the sagas that may be about to send. The margin is more than the machine's own time adds.</summary>
     internal async Task<HashSet<string>> AwakeAsync()

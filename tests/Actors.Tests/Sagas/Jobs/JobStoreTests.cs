@@ -32,7 +32,7 @@ public sealed class JobStoreTests(SharedPostgres postgres)
             source.BackUp();
         }
 
-        await target.RestoreAsync(source.Folder);
+        await target.RestoreAndResumeAsync(source.Folder);
         var (tenants, running) = (new ConcurrentDictionary<string, string?>(), new ConcurrentDictionary<string, bool>());
         foreach (var job in before) _script.Work[job.Id] = job.Name == "limited" ? RunAloneAsync : RunAsync;
         await using var restored = await StartAsync(target.Databases[0].Postgres!, await postgres.CreateDatabaseAsync(Cancel));
@@ -76,7 +76,7 @@ public sealed class JobStoreTests(SharedPostgres postgres)
             source.BackUp();
         }
 
-        await target.RestoreAsync(source.Folder);
+        await target.RestoreAndResumeAsync(source.Folder);
         var after = new StoredBacklog(mayEnd: 150);
         var spare = await postgres.CreateDatabaseAsync(Cancel);
         await using var restored = await StartAsync(after.AddTo, [target.Databases[0].Postgres!, spare]);
@@ -112,7 +112,7 @@ public sealed class JobStoreTests(SharedPostgres postgres)
             await Task.WhenAll(StopAsync(busy), StopAsync(later));
         }
 
-        await target.RestoreAsync(source.Folder);
+        await target.RestoreAndResumeAsync(source.Folder);
         await using var restored = await StartAsync(after.AddTo, [target.Databases[0].Postgres!]);
         var kept = await restored.Client.Jobs.EnqueueAsync(new KeyHost.Sync("dropped"), new() { Key = "later" }, Cancel);
         await kept.RetryAsync(cancellationToken: Cancel);

@@ -182,6 +182,7 @@ public sealed class EpochTests(SharedPostgres postgres)
         await using var away = new TcpProxy(LoopbackPorts.Next());
         var time = new FakeTimeProvider();
         await using var silo = await OnPostgresAsync(time, addresses[0], Through(addresses[1], away.Port));
+        await silo.Store.FirstMember.ResumeAsync(silo.EpochOf(KeyIn(0)), Cancel);
 
         // Sessions in the second database may still be renewed, by other silos.
         time.Advance(TimeSpan.FromHours(1));
@@ -301,6 +302,7 @@ public sealed class EpochTests(SharedPostgres postgres)
         await using (var node = await OpenAsync(now.AddDays(1)))
         {
             Assert.Equal(Epochs.At(now) + 2, await node.WriteAsync("a"));
+            Assert.True(await new StorePause(node.Store).ResumeAsync(Cancel));
             Assert.Equal(TimeSpan.FromSeconds(63), node.HoldLeft("a"));
         }
 
