@@ -122,13 +122,15 @@ public sealed class LegacyRowTests(LegacyNode node) : IClassFixture<LegacyNode>
     private async Task<string> PutHandedOffAsync(string name)
     {
         await node.SendAsync(201, "POST", "sessions", new { owner = "worker", ttlSeconds = 3600 }, name);
+        var session = await node.Host.Client.Sessions.RenewAsync(name, cancellationToken: TestContext.Current.CancellationToken);
         var leases = $"{Lease("holder", 1)},{Lease("promised", 2)}";
         await node.PutAsync("lock", name, $$"""{"lastToken":2,"holders":[],"history":[],"handedOverEarly":[{{leases}}]}""");
         return $"locks/{name}/leases";
 
         string Lease(string id, int token) =>
             $$"""
-            {"mode":"exclusive","askedTtl":"00:00:15","session":"{{name}}","sessionToken":1,"earlyHandOff":true,"id":"{{id}}",
+            {"mode":"exclusive","askedTtl":"00:00:15","session":"{{name}}","sessionToken":{{session.Token}},
+            "earlyHandOff":true,"id":"{{id}}",
             "owner":"{{id}}","token":{{token}},"ttl":"01:00:00","acquiredAt":"2026-01-01T00:00:00Z"}
             """;
     }

@@ -34,7 +34,8 @@ internal static class Tickets
 
     internal static async Task<IEnumerable<FeedEvent>> EventsAsync(ActorsTestHost host, string prefix, int count)
     {
-        var all = new ReadFeed { After = "", Kind = Kind };
+        // The limit counts the events of all kinds, which other tests of a shared host have written.
+        var all = new ReadFeed { After = "", Kind = Kind, Limit = 1000 };
         return await Eventually.ReadAsync(
             async () => (await host.Client.Events.ReadAsync(all, Cancel)).Events.Where(HasPrefix).ToList(), read => read.Count >= count);
 
