@@ -18,6 +18,16 @@ internal static class CollectionComparers
         return before.Count == after.Count && before.Zip(after, IsSame).All(same => same);
     }
 
+    /// <summary>Returns a text that is equal for collections with the same comparers, and empty for the default ones.</summary>
+    internal static string Describe(object collection)
+    {
+        var custom = FindCustom(collection, isSorted: true);
+        return custom.Count == 0 ? "" : string.Join(' ', custom.Select(NameOf));
+
+        static string NameOf(object comparer)
+            => IsOfFramework(comparer.GetType()) ? $"{comparer.GetType()}:{comparer.GetHashCode()}" : $"{comparer.GetType()}";
+    }
+
     // A user's comparer seldom overrides Equals. The restored one was created by the same code of the type that has the collection.
     private static bool IsSame(object sent, object restored)
         => sent.Equals(restored) || (sent.GetType() == restored.GetType() && !IsOfFramework(sent.GetType()));

@@ -27,7 +27,7 @@ internal sealed record StepCommand<TInput>(
         return new StepCommand<TInput>(target, key, context =>
         {
             var made = command(context);
-            return new SagaCommand(target, key(context), WireNames.Of(made.GetType()), Write(made));
+            return new SagaCommand(target, key(context), WireNames.Of(made.GetType()), RequestJson.WriteFor(target, made));
         })
         { Make = command };
     }
@@ -65,7 +65,9 @@ internal sealed record StepCommand<TInput>(
         ArgumentNullException.ThrowIfNull(id);
         ArgumentNullException.ThrowIfNull(input);
         var kind = SagaKeys.Kind(SagaDefinition.NameOf(typeof(TSaga)));
-        return new StepCommand<TInput>(kind, id, context => new SagaCommand(kind, id(context), "start", Write(input(context))));
+        return new StepCommand<TInput>(kind, id, Start);
+
+        SagaCommand Start(SagaContext<TInput> context) => new(kind, id(context), "start", RequestJson.WriteChecked(input(context)));
     }
 
     internal static StepCommand<TInput> OfLock(Func<SagaContext<TInput>, string> name)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Entities;
 using Actors.Jobs;
 using Actors.Sagas;
@@ -171,7 +172,7 @@ public sealed record ScheduleTarget
         return new ScheduleTarget
         {
             Saga = JobAttribute.NameOf(input.GetType()),
-            Body = ActorsJson.WriteRequest(input),
+            Body = RequestJson.Write(input),
             IsJob = true,
             InputType = new InputTypeName(JobRequest.NameOfType(input.GetType())),
         };
@@ -181,7 +182,7 @@ public sealed record ScheduleTarget
     /// <param name="input">The input of every saga. Default: null, the <see cref="Occurrence"/>.</param>
     public static ScheduleTarget Start<TDefinition>(object? input = null)
         where TDefinition : SagaDefinition
-        => new() { Saga = SagaDefinition.NameOf(typeof(TDefinition)), Body = input is null ? null : ActorsJson.WriteRequest(input) };
+        => new() { Saga = SagaDefinition.NameOf(typeof(TDefinition)), Body = input is null ? null : RequestJson.Write(input) };
 
     /// <summary>Sends a command for each occurrence.</summary>
     /// <param name="id">The entity's id.</param>
@@ -194,7 +195,7 @@ public sealed record ScheduleTarget
             EntityType = TargetAttribute.KindOf(typeof(TEntity))[EntityAttribute.KindPrefix.Length..],
             EntityId = id,
             Command = WireNames.Of(command.GetType()),
-            Body = ActorsJson.WriteRequest(command),
+            Body = RequestJson.Write(command),
         };
     }
 }

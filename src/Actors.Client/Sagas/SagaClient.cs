@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Actors.Calls;
+using Actors.Contracts;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -70,7 +71,7 @@ public sealed class SagaClient
         where TDefinition : SagaDefinition
     {
         ArgumentNullException.ThrowIfNull(input);
-        var json = ActorsJson.WriteRequest(input);
+        var json = RequestJson.Write(input);
         return (await StartAsync(SagaDefinition.NameOf(typeof(TDefinition)), id, json, tags, cancellationToken).ConfigureAwait(false)).Handle;
     }
 

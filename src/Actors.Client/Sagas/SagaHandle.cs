@@ -124,7 +124,7 @@ public sealed class SagaHandle
         ArgumentNullException.ThrowIfNull(payload);
         ArgumentNullException.ThrowIfNull(input);
         var signal = new SignalSaga(name, SagaJson.WriteSignal(payload));
-        var start = new StartSaga { Input = ActorsJson.WriteRequest(input), Tags = [.. tags ?? []] };
+        var start = new StartSaga { Input = RequestJson.Write(input), Tags = [.. tags ?? []] };
         var done = await SubmitAsync((grain, attempt) => grain.SignalOrStartAsync(signal, start, attempt), cancellationToken)
             .ConfigureAwait(false);
         return done.Saga;

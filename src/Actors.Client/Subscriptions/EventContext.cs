@@ -154,7 +154,7 @@ public sealed class EventContext
 
         // How many commands follow is unknown, so each counts with those before it.
         EnterAs(Subscription, Event.Chain.Widen(sent));
-        var body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
+        var body = RequestJson.WriteFor(kind, command);
         var call = DurableCommand.ForEvent(names, body, Subscription, Event.Id, SubscriptionRules.ReceiptRetention, isStored: false);
         var target = _calls.Grain<ICommandGrain>(kind, id);
         var outcome = await ExecuteAsync(_calls, target, call, cancellationToken).ConfigureAwait(false);

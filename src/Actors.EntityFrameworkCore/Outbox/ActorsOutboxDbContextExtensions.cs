@@ -60,7 +60,7 @@ public static class ActorsOutboxDbContextExtensions
         this DbContext context, string id, object input, bool dropIfStarted, IEnumerable<string>? tags = null)
         where TDefinition : SagaDefinition
     {
-        var message = Messages.Start(SagaDefinition.NameOf(typeof(TDefinition)), id, ActorsJson.WriteRequest(input), tags, dropIfStarted);
+        var message = Messages.Start(SagaDefinition.NameOf(typeof(TDefinition)), id, RequestJson.Write(input), tags, dropIfStarted);
         var writer = OutboxWriter.Of(context);
         writer.LostValues.CheckInput(typeof(TDefinition), input);
         writer.CheckAndAdd(context, message);
@@ -197,7 +197,7 @@ public static class ActorsOutboxDbContextExtensions
     /// </exception>
     public static void SendCommand<TEntity>(this DbContext context, string id, ICommand<TEntity> command)
     {
-        var body = ActorsJson.WriteRequest(command);
+        var body = RequestJson.Write(command);
         LostValues.Refuse(command);
         var message = Messages.Command(TargetAttribute.KindOf(typeof(TEntity)), id, WireNames.Of(command.GetType()), body);
         OutboxWriter.Of(context).CheckAndAdd(context, message);

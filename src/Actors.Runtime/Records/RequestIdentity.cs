@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
+using Actors.Contracts;
 using Actors.Storage;
 
 namespace Actors.Records;
@@ -25,7 +26,7 @@ internal static class RequestIdentity
     {
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         sha.AppendData(Encoding.UTF8.GetBytes($"{command}\0"));
-        if (body is not null) sha.AppendData(CanonicalJson.Write(body, omitsNulls));
+        if (body is not null) sha.AppendData(CanonicalJson.Write(RequestJson.WithoutList(body), omitsNulls));
         return new Guid(sha.GetHashAndReset().AsSpan(0, 16), bigEndian: true);
     }
 }

@@ -1,3 +1,4 @@
+using Actors.Contracts;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
@@ -40,7 +41,8 @@ internal static class LegacySagas
         if (isEdited) return null;
         return SagaState.HashOf(sent) == SagaState.HashOf(Normalize(saga.Input.Text)) ? saga.InputHash : null;
 
-        string Normalize(string json) => blueprint?.ReadInput(id, json) is { Refusal: null } read ? SecretJson.Reveal(read.Input) : json;
+        string Normalize(string json)
+            => blueprint?.ReadInput(id, json) is { Refusal: null } read ? SecretJson.Reveal(RequestJson.WithoutList(read.Input)) : json;
     }
 
     private static string HashOf(string input) => LegacyReceipts.HashOf(input).ToString("N");

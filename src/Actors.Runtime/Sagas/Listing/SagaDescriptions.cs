@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text;
+using Actors.Contracts;
 using Actors.Erasure;
 using Actors.Jobs;
 
@@ -24,7 +25,7 @@ internal static class SagaDescriptions
         Direction = state.Direction,
         Version = state.Version,
         DefinitionVersion = state.DefinitionVersion,
-        Input = state.Input.Text,
+        Input = RequestJson.WithoutList(state.Input.Text),
         Result = state.Status == SagaStatus.Compensated || (state.Results.IsEmpty && state.Loops is null) ? null : Results(state),
         Error = ErrorOf(state, now),
         Cause = ShowsCause(state) ? null : state.Cause,

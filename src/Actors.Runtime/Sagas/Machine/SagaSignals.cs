@@ -1,3 +1,4 @@
+using Actors.Contracts;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -8,7 +9,7 @@ internal static class SagaSignals
     public static SagaState Add(SagaState saga, SignalSaga signal, Moment now, string? by, string? remark = null, string? eventHash = null)
         => saga.AddHistory(now, "signal", "accepted", signal.Name, detail: remark, by: by) with
         {
-            Signals = saga.Signals.Add(new SagaResult(signal.Name, new JsonText(signal.Payload))
+            Signals = saga.Signals.Add(new SagaResult(signal.Name, new JsonText(RequestJson.WithoutList(signal.Payload)))
             {
                 EventHash = eventHash,
                 EventId = signal.EventId,
