@@ -107,14 +107,10 @@ public sealed record CommandCall
     internal bool KnowsHandlerFailures { get; init; }
 
     /// <summary>
-    /// Whether any build may have stored the body. It was checked then, and is now read as tolerantly as other stored values.
+    /// Whether any build may have stored the body. It was checked then, and is now refused only if reading it would lose something.
     /// </summary>
     [Id(15)]
     internal bool IsStored { get; init; }
-
-    /// <summary>The batch from whose key the request id was derived; null if there is none.</summary>
-    [Id(16)]
-    internal BatchLayout? Batch { get; init; }
 
     /// <summary>
     /// The next commands of a batch for the same entity. It may execute the first few after this one, and reports that in

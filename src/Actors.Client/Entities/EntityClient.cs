@@ -230,7 +230,6 @@ public sealed class EntityClient
         Fence = options?.Fence,
         KeepsReply = options is { AtMostOnce: false, RequestId: not null },
         KnowsHandlerFailures = true,
-        Batch = options?.Batch,
     };
 
     /// <summary>An earlier attempt may still arrive. Only a receipt keeps it from contradicting the reply to a repeat.</summary>

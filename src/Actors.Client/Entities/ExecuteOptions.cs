@@ -33,7 +33,4 @@ public sealed record ExecuteOptions
     /// reads, or that its handler refuses. An earlier holder can still write until the entity has seen the new token.
     /// </remarks>
     public Fence? Fence { get; init; }
-
-    /// <inheritdoc cref="CommandCall.Batch"/>
-    internal BatchLayout? Batch { get; init; }
 }

@@ -130,9 +130,16 @@ internal sealed class SiloSide : RequestSide, IAsyncDisposable
 
     private async Task RunBatchAsync(Func<int, string> counterOf)
     {
-        var items = Enumerable.Range(0, BatchSize)
-            .Select(item => new { type = "counter", id = counterOf(item), command = "add", body = new { amount = 1 } });
-        var reply = await SendAsync(HttpMethod.Post, "/v1/batch/execute", new { items }, NewKey());
+        var batch = Guid.NewGuid();
+        var items = Enumerable.Range(0, BatchSize).Select(item => new
+        {
+            type = "counter",
+            id = counterOf(item),
+            command = "add",
+            body = new { amount = 1 },
+            idempotencyKey = $"{batch:N}-{item}",
+        });
+        var reply = await SendAsync(HttpMethod.Post, "/v1/batch/execute", new { items });
         if (JsonElement.Parse(reply).GetProperty("failed").GetInt32() > 0) throw new InvalidOperationException($"{Name}: {reply}");
     }
 }

@@ -48,11 +48,17 @@ public sealed class ReadFailoverTests
         // Each batch adds twice to every counter, so the replies show a command that was lost, repeated or overtaken.
         async Task SendBatchesAsync()
         {
-            var items = Enumerable.Range(0, 2 * Counters)
-                .Select(index => new { type = "counter", id = $"{index % Counters}", command = "add", body = new { amount = 1 } });
+            var items = Enumerable.Range(0, 2 * Counters).Select(index => new
+            {
+                type = "counter",
+                id = $"{index % Counters}",
+                command = "add",
+                body = new { amount = 1 },
+                idempotencyKey = $"batch-{batches}-{index}",
+            });
             for (var attempt = 0; !end.IsCancellationRequested; attempt++)
             {
-                if (await TryExecuteAsync(servers[attempt % servers.Length], new { items }, $"batch-{batches}") is not { } reply) continue;
+                if (await TryExecuteAsync(servers[attempt % servers.Length], new { items }) is not { } reply) continue;
                 var values = reply.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("reply").Number("value"));
                 Assert.Equal(Enumerable.Range(0, 2 * Counters).Select(index => (2L * batches) + (index / Counters) + 1), values);
                 Interlocked.Increment(ref batches);
@@ -61,11 +67,11 @@ public sealed class ReadFailoverTests
     }
 
     /// <summary>Null if the batch must be repeated.</summary>
-    private static async Task<JsonElement?> TryExecuteAsync(HttpClient http, object batch, string key)
+    private static async Task<JsonElement?> TryExecuteAsync(HttpClient http, object batch)
     {
         try
         {
-            var (status, reply) = await http.SendAsync(HttpMethod.Post, "/v1/batch/execute", batch, ("Idempotency-Key", key));
+            var (status, reply) = await http.SendAsync(HttpMethod.Post, "/v1/batch/execute", batch);
             return (int)status == 200 && reply.Number("failed") == 0 ? reply : null;
         }
         catch (HttpRequestException)

@@ -39,9 +39,6 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
     private readonly long _began = time.GetTimestamp();
     private long _resultLength;
 
-    /// <summary>Whether the request id of the item with this index follows from its position in this batch or an earlier one.</summary>
-    internal Func<int, bool> HasDerivedId { get; init; } = _ => false;
-
     /// <summary>Runs sequences side by side, and the items of each in order. Each index is in one sequence.</summary>
     internal async Task<BatchOutcome<T>[]> RunAsync(IReadOnlyList<int[]> sequences, CancellationToken cancellationToken)
     {
@@ -93,18 +90,12 @@ internal sealed class Batch<T>(Func<int, CancellationToken, Task<T>> run, Func<T
     }
 
     /// <summary>Returns why the items after this one must not be sent, or null.</summary>
-    private Refusal? FindObstacle(int index, ActorsException? error)
+    private static Refusal? FindObstacle(int index, ActorsException? error)
     {
-        if (error is null) return null;
+        if (error is null || error.Code.Decides()) return null;
 
         // A repeat can still execute such a command, and must find it before the later ones.
-        if (!error.Code.Decides()) return NotAttempted($"Item {index}, an earlier command to the same entity, has to be repeated first.");
-        if (error.Code != ActorsErrorCode.RequestIdReused || !HasDerivedId(index)) return null;
-
-        return new Refusal(
-            ActorsErrorCode.RequestIdReused,
-            $"The key was used for a batch with other items for this entity, or another order: see item {index}. This item was not sent, "
-            + "because that batch may have executed it. Send that batch again to get its outcomes.");
+        return NotAttempted($"Item {index}, an earlier command to the same entity, has to be repeated first.");
     }
 
     private static Refusal NotAttempted(string obstacle)

@@ -1,5 +1,4 @@
 using Actors.Calls;
-using Actors.Commands;
 
 namespace Actors.Entities.Reads;
 
@@ -42,10 +41,7 @@ internal sealed class EntityBatches(GrainCalls calls, EntityCache cache, TimePro
         }
 
         var refusal = Check(items.Select(item => new CallTarget(item.Type, item.Id)));
-        var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time)
-        {
-            HasDerivedId = index => BatchItemId.Parse(items[index].Options?.RequestId) is not null,
-        };
+        var batch = new Batch<Executed>(SendAsync, reply => reply.Body.Length, _timeLimit, time);
         var outcomes = await batch.RunAsync(sequences, cancellationToken).ConfigureAwait(false);
         return [.. outcomes.Zip(places, (outcome, item) => item.Sequence.Correct(item.Place, outcome))];
 

@@ -70,11 +70,7 @@ internal static class BatchEndpoints
             if (outcome.Error is { } error)
             {
                 var problem = guard.Report(error);
-
-                // The id of an item in a changed batch is new, so a repeat with it could be a second effect.
-                var isMisplaced = error.Code == ActorsErrorCode.RequestIdReused && command.Options?.Batch is not null;
-                return new(
-                    problem.Status, Reply: null, Version: null, Replayed: null, problem, isMisplaced ? null : command.Options?.RequestId);
+                return new(problem.Status, Reply: null, Version: null, Replayed: null, problem, command.Options?.RequestId);
             }
 
             var executed = outcome.Value;
@@ -85,43 +81,34 @@ internal static class BatchEndpoints
 
     private static BatchCommand[] CommandsOf(CommandItemBody[] items, string? batchKey)
     {
-        var commands = new BatchCommand[items.Length];
-        foreach (var ofEntity in items.Index().GroupBy(one => (one.Item.Type, one.Item.Id)))
-        {
-            var options = OptionsOf([.. ofEntity.Select(one => one.Item)], batchKey);
-            foreach (var ((index, item), own) in ofEntity.Zip(options))
-            {
-                commands[index] = new BatchCommand(item.Type, item.Id, item.Command, item.Body.GetRawText(), own);
-            }
-        }
-
-        return commands;
+        if (batchKey is not null) RequireOwnKeys(items);
+        return Array.ConvertAll(
+            items, item => new BatchCommand(item.Type, item.Id, item.Command, item.Body.GetRawText(), OptionsOf(item, batchKey)));
     }
 
-    private static IEnumerable<ExecuteOptions> OptionsOf(CommandItemBody[] ofEntity, string? batchKey)
+    /// <summary>An id that follows from an item's position would be another one if the caller changed or reordered the batch.</summary>
+    private static void RequireOwnKeys(CommandItemBody[] items)
     {
-        var options = Array.ConvertAll(ofEntity, item => new ExecuteOptions
+        var counts = items.CountBy(item => (item.Type, item.Id)).ToDictionary();
+        var index = Array.FindIndex(items, item => item.IdempotencyKey is null && counts[(item.Type, item.Id)] > 1);
+        if (index < 0) return;
+
+        var detail = $"Item {index} is one of several commands for its entity, and the batch's Idempotency-Key cannot tell them apart. "
+            + "Nothing was done. Give each of them its own 'idempotencyKey'.";
+        throw new ActorsException(new Refusal(ActorsErrorCode.InvalidRequest, detail));
+    }
+
+    private static ExecuteOptions OptionsOf(CommandItemBody item, string? batchKey)
+    {
+        // Receipts are stored under this form of the id, so it must not change.
+        var requestId = item.IdempotencyKey ?? (batchKey is null ? null : $"{batchKey}#1/1");
+        return new ExecuteOptions
         {
-            RequestId = item.IdempotencyKey,
-            AtMostOnce = (item.IdempotencyKey ?? batchKey) is null,
+            RequestId = requestId,
+            AtMostOnce = requestId is null,
             IfVersion = item.IfVersion,
             IfExists = item.IfExists is true,
             Fence = item.Fence is { } fence ? new Fence(fence.Lock ?? "", fence.Token) : null,
-        });
-        if (batchKey is null || options.All(item => item.RequestId is not null)) return options;
-
-        var layout = new BatchLayout(options.Length);
-        foreach (var (index, item) in options.Index())
-        {
-            var hasOtherId = item.RequestId is { } own && own != IdAt(index);
-            if (hasOtherId || !EntityRules.AreValid(item.IfVersion, item.Fence)) layout = layout.WithGap(index + 1);
-        }
-
-        // An own key that looks like one of this batch must not be taken for that of a changed one.
-        return options
-            .Select((item, index) => item with { RequestId = item.RequestId ?? IdAt(index) })
-            .Select(item => BatchItemId.Parse(item.RequestId)?.Key == batchKey ? item with { Batch = layout } : item);
-
-        string IdAt(int index) => new BatchItemId(batchKey, index + 1, options.Length).ToString();
+        };
     }
 }

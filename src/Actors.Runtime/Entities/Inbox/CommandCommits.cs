@@ -13,26 +13,12 @@ internal delegate Decision<EntityState, CommandReply> CommandDecider(RecordImage
 /// <param name="retention">How long a receipt is kept if its call does not say.</param>
 internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType type, TimeSpan retention)
 {
-    private BatchClaims? _batches;
-
     internal TimeSpan RetentionOf(CommandCall call) => call.ReceiptRetention ?? retention;
 
     /// <exception cref="RequestIdReusedException">The request id belongs to another request. Nothing was written.</exception>
-    internal Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide)
+    internal async Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide)
     {
-        if (BatchItemId.Parse(call.RequestId) is { } item) return CommitItemAsync(call, item, decide);
-        return AttemptAsync(call, decide, claim: null);
-    }
-
-    private Task<InboxReply> CommitItemAsync(CommandCall call, BatchItemId item, CommandDecider decide)
-    {
-        _batches ??= new BatchClaims(cell, retention);
-        return _batches.CommitAsync(item, call.Batch, claim => AttemptAsync(call, decide, claim));
-    }
-
-    private async Task<InboxReply> AttemptAsync(CommandCall call, CommandDecider decide, NewReceipt? claim)
-    {
-        var attempt = new Attempt(call, decide, claim, RetentionOf(call));
+        var attempt = new Attempt(call, decide, RetentionOf(call));
         var reply = await cell.ExecuteAsync(attempt.Decide, attempt.Identify(type));
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
@@ -44,7 +30,7 @@ internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType ty
     /// One call on its way through the cell. The cell replies with the last thing that it has asked for here: a decision or a receipt's
     /// reply. If it asks for neither, it shares the reply of a copy that is in progress.
     /// </summary>
-    private sealed class Attempt(CommandCall call, CommandDecider decide, NewReceipt? claim, TimeSpan retention)
+    private sealed class Attempt(CommandCall call, CommandDecider decide, TimeSpan retention)
     {
         internal ReplyOrigin Origin { get; private set; } = ReplyOrigin.Repeat;
 
@@ -53,18 +39,14 @@ internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType ty
         {
             if (call.RequestId is null) return null;
 
-            var identity = CommandIdentities.Of(call, type, retention, ReadReceipt);
-            return claim is { } guard ? identity with { Guard = guard.RequestId } : identity;
+            return CommandIdentities.Of(call, type, retention, ReadReceipt);
         }
 
         internal Decision<EntityState, CommandReply> Decide(RecordImage<EntityState> image, Moment now)
         {
             var decision = EntityReceipts.Settle(call, decide(image, now), image, retention, now);
             Origin = decision.Writes ? ReplyOrigin.Written : ReplyOrigin.Unwritten;
-            if (claim is not { } newClaim) return decision;
-
-            // Alone, because two batches with one key must not write it in the same commit.
-            return decision with { Bars = decision.Bars.Add(newClaim), CommitsAlone = true };
+            return decision;
         }
 
         private CommandReply ReadReceipt(StoredReceipt receipt)

@@ -86,16 +86,11 @@ internal sealed class FollowingCommands(
     private static bool IsFromHandler(CommandReply reply)
         => reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
 
-    private bool IsPlain(CommandCall call)
+    private static bool IsPlain(CommandCall call)
     {
         if (call.Undoes is not null || call.ReceiptRetention is not null) return false;
         if (LegacyRequests.HasTwoIds(call)) return false;
-        if (EntityRules.Validate(call) is not null) return false;
-        if (BatchItemId.Parse(call.RequestId) is not { } item) return true;
-
-        // The first call has stored the claim of its batch, or has compared itself with it.
-        return BatchItemId.Parse(first.RequestId) is { } claimed
-            && (item.Key, item.Count, call.Batch) == (claimed.Key, claimed.Count, first.Batch);
+        return EntityRules.Validate(call) is null;
     }
 
     private sealed record Step(Decision<EntityState, CommandReply> Decision, ImmutableArray<NewReceipt> Receipts, int Length);

@@ -40,7 +40,7 @@ public sealed class BatchEndpointTests(GuardedSagaNode node) : IClassFixture<Gua
     [Fact]
     public async Task A_repeated_batch_is_replayed()
     {
-        string[] items = [Add("again-a"), Add("again-b"), Add("again-a")];
+        string[] items = [Add("again-a", ",'idempotencyKey':'1'"), Add("again-b"), Add("again-a", ",'idempotencyKey':'2'")];
         await ExecuteAsync(items, key: "again");
 
         var reply = await ExecuteAsync(items, key: "again");
@@ -54,8 +54,8 @@ public sealed class BatchEndpointTests(GuardedSagaNode node) : IClassFixture<Gua
     {
         string[] items =
         [
-            "{'type':'document','id':'replaced','command':'delete','body':{}}",
-            "{'type':'document','id':'replaced','command':'put','body':{'value':1}}",
+            "{'type':'document','id':'replaced','command':'delete','body':{},'idempotencyKey':'1'}",
+            "{'type':'document','id':'replaced','command':'put','body':{'value':1},'idempotencyKey':'2'}",
         ];
         await ExecuteAsync(items, key: "replace");
 
@@ -65,25 +65,15 @@ public sealed class BatchEndpointTests(GuardedSagaNode node) : IClassFixture<Gua
     }
 
     [Fact]
-    public async Task The_rest_of_a_batch_is_not_taken_for_a_repeat_of_its_beginning()
-    {
-        await ExecuteAsync([Add("rest"), Add("rest")], key: "rest");
-
-        var reply = await ExecuteAsync([Add("rest")], key: "rest");
-
-        Assert.Equal("request-id-reused", (string?)reply["items"]![0]!["problem"]!["code"]);
-    }
-
-    [Fact]
     public async Task A_failed_item_names_the_key_with_which_it_is_executed_once()
     {
         var stranger = await node.TokenAsync("rene", "entities:write:counter/other");
-        var failed = await ExecuteAsync([Add("continued"), Add("continued")], stranger, key: "continued");
-        await ExecuteAsync([Add("continued"), Add("continued")], key: "continued");
+        var failed = await ExecuteAsync([Add("continued")], stranger, key: "continued");
+        await ExecuteAsync([Add("continued")], key: "continued");
 
-        var reply = await ExecuteAsync([Add("continued", $",'idempotencyKey':'{failed["items"]![1]!["idempotencyKey"]}'")]);
+        var reply = await ExecuteAsync([Add("continued", $",'idempotencyKey':'{failed["items"]![0]!["idempotencyKey"]}'")]);
 
-        Assert.Equal((true, 2), ((bool)reply["items"]![0]!["replayed"]!, (int)reply["items"]![0]!["reply"]!["value"]!));
+        Assert.Equal((true, 1), ((bool)reply["items"]![0]!["replayed"]!, (int)reply["items"]![0]!["reply"]!["value"]!));
     }
 
     [Fact]

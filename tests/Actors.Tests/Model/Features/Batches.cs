@@ -10,7 +10,6 @@ internal sealed class Batches : Feature
     private const string Claim = "An item of a batch happens once";
 
     private (string Key, List<Item> Items, DateTimeOffset At)? _last;
-    private bool _wasChanged;
 
     [Step(2)]
     internal Task Send(ModelAccount account, int choice)
@@ -22,7 +21,10 @@ internal sealed class Batches : Feature
             items.Add(new Item(target, index == choice % 5 ? Bugs.Poison : World.NewName("item")));
         }
 
-        _wasChanged = false;
+        // Several commands for one entity need their own keys.
+        var sharing = items.FindAll(item => items.Count(other => other.Account == item.Account) > 1);
+        foreach (var item in sharing) item.FixedKey = World.NewName("key");
+
         _last = (World.NewName("batch"), items, World.Now);
         return PostAsync(_last.Value.Key, items, World.CallerOf(choice), withOwnKeys: false);
     }
@@ -33,7 +35,6 @@ internal sealed class Batches : Feature
         if (_last is not var (key, items, at) || World.Now - at > TimeSpan.FromHours(20)) return Task.CompletedTask;
         var caller = World.CallerOf(choice / 3);
         var healthy = items.FindAll(item => item.Token != Bugs.Poison);
-        _wasChanged |= choice % 3 == 1 && healthy.Count < items.Count;
         return (choice % 3) switch
         {
             0 => PostAsync(key, items, caller, withOwnKeys: false),
@@ -48,7 +49,6 @@ internal sealed class Batches : Feature
     {
         await Send(account, choice);
         var (key, items, _) = _last!.Value;
-        (_last, _wasChanged) = (null, true);
         await PostAsync(key, [.. Enumerable.Reverse(items)], World.CallerOf(choice / 3), withOwnKeys: false);
     }
 
@@ -56,7 +56,7 @@ internal sealed class Batches : Feature
     {
         var (type, id, command, json, _) = caller.ItemOf(item.Account.Id, item.Token);
         var body = new JsonObject { ["type"] = type, ["id"] = id, ["command"] = command, ["body"] = JsonNode.Parse(json) };
-        if (withOwnKey) body["idempotencyKey"] = item.OwnKey;
+        if ((withOwnKey ? item.OwnKey : item.FixedKey) is { } key) body["idempotencyKey"] = key;
         return body;
     }
 
@@ -80,7 +80,6 @@ internal sealed class Batches : Feature
                 "handler-failed" => hasBug && effect.Least == 0,
                 "not-attempted" => ownItems[0] != item,
                 "purged" => item.Account.Purges > 0,
-                "request-id-reused" => _wasChanged && !withOwnKeys,
                 _ => problem is null || (bool)problem["retryable"]!,
             };
             World.Require(hasReason, "An item of a batch is refused only for a reason", $"{item.Token}: {problem}");
@@ -96,6 +95,9 @@ internal sealed class Batches : Feature
         internal ModelAccount Account => account;
 
         internal string Token => token;
+
+        /// <summary>The key that its caller has given it; null if it has that of its batch.</summary>
+        internal string? FixedKey { get; set; }
 
         internal string? OwnKey { get; set; }
     }
