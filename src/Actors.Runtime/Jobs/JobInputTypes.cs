@@ -31,8 +31,11 @@ internal sealed partial class JobInputTypes(SagaRegistry registry, ILogger<JobIn
         }
 
         // Nothing tells another type from the caller's copy of the record, or from the record before it was moved.
-        if (!job.Input.IsDefined(typeof(JobAttribute), inherit: false)) LogUnknownType(job.Name, TypeNames.Full(job.Input), type);
-        return null;
+        if (job.Input.IsDefined(typeof(JobAttribute), inherit: false)) return null;
+        var unknown = $"The job '{job.Name}' takes {TypeNames.Full(job.Input)}, and not '{type}', which this silo does not have. "
+            + "If they are two jobs, give one of them another name with [Job]. "
+            + $"If the record was copied or moved, put [Job(\"{job.Name}\")] on {TypeNames.Of(job.Input)}.";
+        return new Refusal(ActorsErrorCode.InvalidRequest, unknown);
     }
 
     /// <summary>Returns null if this build does not have the type.</summary>
@@ -48,12 +51,6 @@ internal sealed partial class JobInputTypes(SagaRegistry registry, ILogger<JobIn
             return null;
         }
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The job '{Job}' takes {Input}, and is enqueued with '{Type}', which this silo does not have. The job runs. "
-            + "If the two are different jobs, rename one with [Job]. If they are the same, put [Job] with this name on the input.")]
-    private partial void LogUnknownType(string job, string input, string type);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "The type '{Type}' of a job's input could not be loaded.")]
     private partial void LogNotLoaded(Exception exception, string type);

@@ -352,14 +352,14 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     }
 
     [Fact]
-    public async Task A_copy_of_the_input_in_another_program_runs_with_a_warning()
+    public async Task An_input_of_another_program_with_the_same_name_is_refused()
     {
         var (request, _) = JobRequest.Read(new Sync("copy"), new() { Id = _key }, Now);
 
-        await node.Jobs.EnqueueAsync(request with { InputType = "Web.Sync, Web" }, at: null, Cancel);
+        var refused = await Assert.ThrowsAsync<ActorsException>(
+            () => node.Jobs.EnqueueAsync(request with { InputType = "Web.Sync, Web" }, at: null, Cancel));
 
-        Assert.Equal(JobStatus.Succeeded, (await StopAsync(Job)).Status);
-        Assert.Contains(node.Runs.Log.Entries, entry => entry.Text.Contains("'Web.Sync, Web'", StringComparison.Ordinal));
+        Assert.Contains("put [Job(\"sync\")] on", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -32,15 +32,26 @@ internal sealed class EntityQueryGrain(StoreListings store, EntityRegistry regis
             return new QueryReply { Count = found.Count, Unreadable = found.Unreadable };
         });
 
+    private static Refusal RefuseOutdated(IndexedType type, IndexDefinition index)
+    {
+        var members = string.Join(", ", index.Members.Select(member => member.Declaration));
+        var declaration = FormattableString.Invariant($"[Indexed({members}, Version = {index.Version + 1})]");
+        var detail = $"The index ({index.Name}) of the entity type '{type.Name}' has values that this build computes differently. "
+            + $"To build it again, change its attribute on {TypeNames.Of(type.Class)} to {declaration}.";
+        return new Refusal(ActorsErrorCode.IndexMissing, detail).With("declaration", declaration);
+    }
+
     /// <summary>Uses the first index that is complete, so that a new one does not stop the queries that an older one answers.</summary>
-    private static async Task<QueryReply> AnswerFromIndexAsync(
+    private async Task<QueryReply> AnswerFromIndexAsync(
         IndexedType type, QueryEntities request, string? cursor, Func<IndexedType, QueryPlan, Task<QueryReply>> answer)
     {
-        var plans = QueryPlanner.Plan(type, request);
-        if (cursor is not null) return await answer(type, QueryCursor.FindPlan(plans, cursor));
+        var all = QueryPlanner.Plan(type, request);
+        List<QueryPlan> plans = cursor is null ? [.. all] : [QueryCursor.FindPlan(all, cursor)];
+        var current = plans.FindAll(plan => !catalog.IsOutdated(plan.Index));
+        if (current.Count == 0) return new QueryReply { Refusal = RefuseOutdated(type, plans[0].Index) };
 
         Refusal? incomplete = null;
-        foreach (var plan in plans)
+        foreach (var plan in current)
         {
             try
             {

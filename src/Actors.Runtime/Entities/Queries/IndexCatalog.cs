@@ -13,6 +13,7 @@ internal sealed partial class IndexCatalog
     private readonly FrozenDictionary<string, IndexedType> _kinds;
     private readonly FrozenDictionary<string, RecordType<EntityState>> _recordTypes;
     private readonly ConcurrentDictionary<(int Database, string Index), bool> _ready = new();
+    private readonly ConcurrentDictionary<string, bool> _outdated = new();
     private readonly RecordType<EntityState> _plain;
     private readonly StoreListings _store;
 
@@ -43,12 +44,17 @@ internal sealed partial class IndexCatalog
 
     internal void SetReady(int database, IndexDefinition index, bool isReady) => _ready[(database, index.Id)] = isReady;
 
+    /// <summary>Notes that stored entries differ from those that this build computes. Only another index can end that.</summary>
+    internal void SetOutdated(IndexDefinition index) => _outdated[index.Id] = true;
+
+    internal bool IsOutdated(IndexDefinition index) => _outdated.ContainsKey(index.Id);
+
     internal EntityTypeDescription WithIndexes(EntityTypeDescription type)
         => type with { Indexes = [.. Find(type.Type)!.Indexes.Select(Describe)] };
 
     private EntityIndexDescription Describe(IndexDefinition index) => new(
         [.. index.Members.Select(member => member.Name)],
-        _store.Entries.Owners.All(database => _ready.GetValueOrDefault((database, index.Id))));
+        !IsOutdated(index) && _store.Entries.Owners.All(database => _ready.GetValueOrDefault((database, index.Id))));
 
     [LoggerMessage(
         Level = LogLevel.Warning, Message = "An entity of the type '{Type}' is not indexed, because its code has thrown. Queries name it.")]

@@ -13,6 +13,7 @@ internal sealed class IndexDefinition
     internal IndexDefinition(string kind, ImmutableArray<StateMember> members, int version)
     {
         Members = members;
+        Version = version;
         var content = $"{kind}\n{version:D}\n{string.Join('\n', members.Select(member => $"{member.Name}\n{member.Codec.Signature}"))}";
         Id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)), 0, 8);
     }
@@ -21,6 +22,9 @@ internal sealed class IndexDefinition
     internal string Id { get; }
 
     internal ImmutableArray<StateMember> Members { get; }
+
+    /// <inheritdoc cref="IndexedAttribute.Version"/>
+    internal int Version { get; }
 
     /// <summary>For people, such as "customer, placedAt".</summary>
     internal string Name => string.Join(", ", Members.Select(member => member.Name));

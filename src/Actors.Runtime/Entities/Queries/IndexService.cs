@@ -62,7 +62,7 @@ internal sealed partial class IndexService(
                      let builder = new IndexBuilder(database, type, index, writer, Logger)
                      select new Job($"build the index ({index.Name}) of '{type.Name}'", stopping => BuildAsync(builder, stopping));
         var samples = catalog.Indexed
-            .Select(type => new Job($"check the indexes of '{type.Name}'", new IndexSample(database, type, Logger).StepAsync));
+            .Select(type => new Job($"check the indexes of '{type.Name}'", new IndexSample(database, type, catalog, Logger).StepAsync));
         var remover = new IndexRemover(database, catalog, writer, time);
         return [.. builds, .. samples, new Job("look for unused indexes", remover.StepAsync)];
 

@@ -1,8 +1,8 @@
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Entities.Queries;
 using Actors.Storage.Memory;
 using Actors.Testing;
-using Actors.Tests.Sagas;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Entities.Queries;
@@ -11,18 +11,21 @@ namespace Actors.Tests.Entities.Queries;
 public sealed class OutdatedIndexTests
 {
     [Fact]
-    public async Task A_silo_reports_an_index_whose_values_its_build_computes_differently()
+    public async Task A_silo_refuses_the_queries_of_an_index_whose_values_its_build_computes_differently()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);
-        using var log = new WarningLog();
         await using var first = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database).AddEntity<Bill<Net>>());
         await first.Client.Entities.ExecuteAsync("bill", "b-1", "open", "{}", null, TestContext.Current.CancellationToken);
 
-        await using var next = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database).AddEntity<Bill<Gross>>(), log.AddTo);
+        await using var next = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database).AddEntity<Bill<Gross>>());
 
-        await Eventually.HoldsAsync(() => Task.FromResult(log.With("Raise its Version").Count > 0));
-        var warning = Assert.Single(log.With("Raise its Version"));
-        Assert.Matches(@"\(total\).*'bill'.*'b-1'", warning);
+        await Eventually.HoldsAsync(async () => (await QueryAsync("total = 119")).Refusal?.Code == ActorsErrorCode.IndexMissing);
+        Assert.EndsWith(", Version = 1)]", (await QueryAsync("total = 119")).Refusal!.Facts["declaration"], StringComparison.Ordinal);
+        Assert.Single((await QueryAsync("cents = 100")).Items);
+
+        Task<QueryReply> QueryAsync(string where) => next.Grains
+            .GetGrain<IEntityQueryGrain>(GrainId.Create(IEntityQueryGrain.TypeName, "0"))
+            .QueryAsync(new QueryEntities { Type = "bill", Where = where }, Cancel);
     }
 
     [Entity("bill")]
