@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
@@ -23,6 +24,7 @@ internal sealed class JsonShape
     private readonly Lazy<bool> _hasDeclarations;
     private readonly Lazy<bool> _needsWalk;
     private readonly Lazy<bool> _mayChangeByWriting;
+    private readonly Lazy<bool> _hasKeyedCollections;
 
     private JsonShape(Type type, bool withFields)
     {
@@ -42,6 +44,7 @@ internal sealed class JsonShape
         _needsWalk = new(() => Reachable().Any(shape => shape.EscapesSerializer));
         IsSet = Kind == JsonTypeInfoKind.Enumerable && IsSetType(type);
         _mayChangeByWriting = new(() => Reachable().Any(shape => shape.ChangesByWriting));
+        _hasKeyedCollections = new(() => Reachable().Any(shape => shape.IsKeyed));
     }
 
     internal Type Type { get; }
@@ -81,6 +84,27 @@ internal sealed class JsonShape
 
     /// <summary>Whether it is a collection that drops repeated items.</summary>
     internal bool IsSet { get; }
+
+    /// <summary>Whether it is a set or a dictionary, and so can have a comparer.</summary>
+    internal bool IsKeyed => IsSet || Kind == JsonTypeInfoKind.Dictionary;
+
+    /// <summary>Whether it is a set or a dictionary, or can contain one.</summary>
+    internal bool HasKeyedCollections => _hasKeyedCollections.Value;
+
+    /// <summary>The items of a collection, also of nested ones; for other types, this shape.</summary>
+    internal JsonShape Innermost
+    {
+        get
+        {
+            // A collection can contain itself.
+            var inner = this;
+            for (var depth = 0; inner.IsCollection && depth < ActorsJson.DepthMax; depth++) inner = inner.Item;
+            return inner;
+        }
+    }
+
+    /// <summary>Whether the type says that members which it lacks may be ignored.</summary>
+    internal bool SkipsUnknownMembers => _info?.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
 
     /// <summary>Whether it restores public fields, which earlier releases did not write.</summary>
     internal bool HasFields => !_fields.IsEmpty;
@@ -122,6 +146,8 @@ internal sealed class JsonShape
     /// <summary>Whether the last text differed from the type. It only saves the next reader an exception.</summary>
     internal bool DifferedLast { get; set; }
 
+    private bool IsCollection => Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
+
     private bool IsOpaque => !Type.IsEnum && HasOwnConverter;
 
     private bool HasOwnConverter
@@ -130,13 +156,13 @@ internal sealed class JsonShape
     private bool Declares
         => Upgrade is not null || !Removed.IsEmpty || Values?.HasFormerNames is true || Members.Any(member => !member.FormerNames.IsEmpty);
 
-    private bool ChangesByWriting => IsSet || IsFractional || Members.Any(member => !member.IsRead);
+    private bool ChangesByWriting => IsKeyed || IsFractional || Members.Any(member => !member.IsRead);
 
     private bool EscapesSerializer
         => Upgrade is not null
             || HasFields
             || (HasExtensionData && Declares)
-            || _info?.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip;
+            || SkipsUnknownMembers;
 
     /// <summary>Returns the form of a type. Only the results and signals of sagas have a form with public fields.</summary>
     internal static JsonShape Of(Type type, bool withFields = false) => Known.GetOrAdd(
@@ -165,6 +191,14 @@ internal sealed class JsonShape
     {
         var missing = _fields.Where(name => !members.ContainsKey(name)).ToList();
         return IsTuple || missing.Count == _fields.Length ? missing : [];
+    }
+
+    /// <summary>Returns the items of a list of this type, or the values of such a dictionary.</summary>
+    internal IEnumerable<object?> ItemsOf(object collection)
+    {
+        if (collection is IDictionary dictionary) return dictionary.Values.Cast<object?>();
+        var items = (collection as IEnumerable)?.Cast<object?>() ?? [];
+        return Kind == JsonTypeInfoKind.Dictionary ? items.Select(entry => entry!.GetType().GetProperty("Value")!.GetValue(entry)) : items;
     }
 
     internal MemberShape? Find(string name)

@@ -23,18 +23,23 @@ internal enum JsonOrigin
 
     /// <summary>A result in the description of a saga. It can be a response, or a stored value that has lost its fields.</summary>
     Description = 5,
+
+    /// <summary>A stored command or input. It is carried out, so it must not be read without anything that it uses.</summary>
+    Work = 6,
 }
 
 /// <summary>
 /// Brings one JSON value into the form of its type. README.md has the rules. It throws <see cref="JsonException"/> to refuse.
 /// </summary>
-internal sealed class JsonWalk(JsonOrigin origin)
+/// <param name="origin">What the text is.</param>
+/// <param name="unused">The paths of the members that a command or an input lists as unused.</param>
+internal sealed class JsonWalk(JsonOrigin origin, string[] unused)
 {
     /// <summary>Whether the value was changed, or has other members than its type.</summary>
     internal bool Differs { get; private set; }
 
-    /// <inheritdoc cref="StoredValue.Warnings"/>
-    internal HashSet<string>? Warnings { get; private set; }
+    /// <summary>Whether the value must be refused if reading it would round a number, or drop an item or an ignored member.</summary>
+    private bool MustStayExact => origin is JsonOrigin.State or JsonOrigin.Work;
 
     /// <summary>Changes a value in place, or returns another one.</summary>
     internal (JsonNode? Value, KeptMembers? Kept) Run(JsonNode? value, JsonShape shape) => Visit(value, shape, new Place("$"));
@@ -48,7 +53,7 @@ internal sealed class JsonWalk(JsonOrigin origin)
             return Visit(SecretNodes.Open(value)?.DeepClone(), shape, place with { IsSecret = true });
         }
 
-        if (origin == JsonOrigin.State && shape.IsFractional) CheckNumber(SecretNodes.Open(value), shape, place);
+        if (MustStayExact && shape.IsFractional) CheckNumber(SecretNodes.Open(value), shape, place);
         return (value, shape.Kind) switch
         {
             (JsonObject members, JsonTypeInfoKind.Object) => (value, VisitObject(members, shape, place)),
@@ -75,6 +80,7 @@ internal sealed class JsonWalk(JsonOrigin origin)
         foreach (var member in shape.Members) Rename(stored, member, place);
 
         var unknown = stored.Where(member => member.Key != declared.Discriminator && IsUnknown(member.Key, shape)).ToDictionary();
+        if (unknown.Count > 0 && unused.Length > 0) DropUnused(stored, unknown, shape, place);
         if (origin != JsonOrigin.Request) Check(stored, unknown, shape, place);
 
         var below = new Dictionary<string, KeptMembers>();
@@ -82,11 +88,12 @@ internal sealed class JsonWalk(JsonOrigin origin)
         {
             if (member.Shape is not { } part) continue;
             var inner = place with { Path = $"{place.Path}.{member.Name}", IsSecret = place.IsSecret || member.IsSecret };
-            var kept = VisitChild(stored, member.Name, part, inner with { Member = member, Owner = shape }, member.IsSecret);
+            inner = inner with { Member = member, Owner = shape, Members = RequestJson.PathOf(place.Members, member.Name) };
+            var kept = VisitChild(stored, member.Name, part, inner, member.IsSecret);
             if (kept is not null) below.Add(member.Name, kept with { IsMarked = member.IsSecret });
         }
 
-        if (origin == JsonOrigin.State) WarnOfMembers(stored, unknown, declared, shape);
+        if (MustStayExact && Rewriting.FindMerged(stored, declared, shape) is { } merged) throw Misfits.Merged(place.Path, merged, shape);
         if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
         var own = unknown.ToDictionary(member => member.Key, member => member.Value?.DeepClone());
         return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
@@ -94,7 +101,27 @@ internal sealed class JsonWalk(JsonOrigin origin)
 
     /// <summary>A write would drop a member that is ignored, just like one that the type lacks.</summary>
     private bool IsUnknown(string name, JsonShape shape)
-        => shape.Find(name) is { } member ? origin == JsonOrigin.State && member.IsIgnored : !shape.HasExtensionData;
+    {
+        if (origin == JsonOrigin.Work && shape.SkipsUnknownMembers) return false;
+        return shape.Find(name) is { } member ? MustStayExact && member.IsIgnored : !shape.HasExtensionData;
+    }
+
+    private void DropUnused(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape shape, Place place)
+    {
+        // The sender may have renamed the member that is lacking, and have given it another default.
+        var looksRenamed = FindLacking(stored, shape).Count > 0;
+        foreach (var (name, value) in unknown.ToList())
+        {
+            if (!unused.Contains(RequestJson.PathOf(place.Members, name))) continue;
+            if (looksRenamed && SecretNodes.Open(value) is not null) continue;
+            stored.Remove(name);
+            unknown.Remove(name);
+            Differs = true;
+        }
+    }
+
+    private static List<MemberShape> FindLacking(JsonObject stored, JsonShape shape)
+        => [.. shape.Members.Where(member => member.IsRead && member.IsAlwaysWritten && !stored.ContainsKey(member.Name))];
 
     private KeptMembers? VisitChild(JsonObject parent, string name, JsonShape shape, Place place, bool isSecretMember = false)
     {
@@ -136,25 +163,30 @@ internal sealed class JsonWalk(JsonOrigin origin)
     {
         var item = shape.Item;
         var isPlain = item is { Kind: JsonTypeInfoKind.None, Values: null, IsFractional: false };
+        var isCheckedSet = MustStayExact && shape.IsSet;
+        var repeats = isCheckedSet ? items.Count - Rewriting.CountDistinct(items) : 0;
         for (var i = 0; i < items.Count && !isPlain; i++)
         {
             var (value, _) = Visit(items[i], item, place with { Path = $"{place.Path}[{i}]", IsInList = true });
             if (value != items[i]) items[i] = value;
         }
 
-        if (origin == JsonOrigin.State && shape.IsSet) CheckSet(items, shape, place);
+        if (isCheckedSet) CheckSet(items, repeats, shape, place);
         return items;
     }
 
-    private void CheckSet(JsonArray items, JsonShape shape, Place place)
+    /// <summary>Only items that a declaration has made equal may be merged, such as two enum values that have become one.</summary>
+    private static void CheckSet(JsonArray items, int storedRepeats, JsonShape shape, Place place)
     {
-        if (Rewriting.TryRewrite(items, shape) is JsonArray written && written.Count < items.Count) Warn(Misfits.Repeated(place.Name));
+        var expected = Rewriting.CountDistinct(items) + storedRepeats;
+        if (Rewriting.TryRewrite(items, shape) is not JsonArray written) return;
+        if (written.Count < expected) throw Misfits.Repeated(place.Path, place.Name);
     }
 
-    private void CheckNumber(JsonNode? number, JsonShape shape, Place place)
+    private static void CheckNumber(JsonNode? number, JsonShape shape, Place place)
     {
         if (number?.GetValueKind() != JsonValueKind.Number || Rewriting.TryRewrite(number, shape) is not { } written) return;
-        if (!JsonNode.DeepEquals(number, written)) Warn(Misfits.Rounded(place.Name, shape));
+        if (!JsonNode.DeepEquals(number, written)) throw Misfits.Rounded(place.Path, place.Name, shape);
     }
 
     private JsonValue VisitEnum(JsonValue value, JsonShape shape, Place place)
@@ -195,7 +227,7 @@ internal sealed class JsonWalk(JsonOrigin origin)
 
         var isBase = name is null && !declared.Type.IsAbstract;
         if (isBase) return declared;
-        if (origin is JsonOrigin.Stored or JsonOrigin.State) throw Misfits.UnknownType(place.Path, name, declared);
+        if (origin is JsonOrigin.Stored or JsonOrigin.State or JsonOrigin.Work) throw Misfits.UnknownType(place.Path, name, declared);
         if (declared.IgnoresUnknownTypes && !declared.Type.IsAbstract) return declared;
         throw Misfits.NoType(place.Path, isMissing: name is null, declared);
     }
@@ -213,7 +245,7 @@ internal sealed class JsonWalk(JsonOrigin origin)
 
     private void Check(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape shape, Place place)
     {
-        var lacking = shape.Members.Where(member => member.IsRead && member.IsAlwaysWritten && !stored.ContainsKey(member.Name)).ToList();
+        var lacking = FindLacking(stored, shape);
         Differs |= unknown.Count + lacking.Count > 0;
 
         // A response can omit any field, but no service has meant a tuple of zeros.
@@ -226,20 +258,10 @@ internal sealed class JsonWalk(JsonOrigin origin)
         if (hasStrangers && lacking.Count > 0) throw Misfits.Renamed(place.Path, strangers, lacking, shape);
         if (lacking.Find(member => member.IsRequired) is { } required) throw Misfits.Missing(place.Path, required, shape);
         if (hasStrangers && origin == JsonOrigin.State && place.IsInList) throw Misfits.InList(place.Path, strangers[0], shape);
-    }
 
-    /// <summary>These are no refusals, because a member that a newer build has added, or a changed formula, looks the same.</summary>
-    private void WarnOfMembers(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape declared, JsonShape shape)
-    {
-        foreach (var member in Rewriting.FindReplaced(stored, declared, shape)) Warn(Misfits.Recomputed(member, shape));
-        if (!shape.Members.Any(member => member.IsRead && !stored.ContainsKey(member.Name))) return;
-        foreach (var (name, value) in unknown)
-        {
-            if (SecretNodes.Open(value) is not null) Warn(Misfits.MaybeRenamed(name, shape));
-        }
+        // Here null can be a choice, because the member may have another default.
+        if (origin == JsonOrigin.Work && unknown.Count > 0) throw Misfits.Used(place.Path, unknown.Keys.First(), shape);
     }
-
-    private void Warn(string warning) => (Warnings ??= []).Add(warning);
 
     /// <summary>Where a value is. Items of a list have no identity, so nothing can be kept for them.</summary>
     private readonly record struct Place(string Path, bool IsInList = false, bool IsSecret = false)
@@ -248,7 +270,10 @@ internal sealed class JsonWalk(JsonOrigin origin)
 
         internal JsonShape? Owner { get; init; }
 
-        /// <summary>The nearest member. Unlike the path, it has no keys or indexes, so that a warning is logged only once.</summary>
-        internal string Name => Member is null ? "state" : $"'{Member.Name}' of {Owner!.Name}";
+        /// <summary>The path without keys and indexes, as a request lists it.</summary>
+        internal string Members { get; init; } = "";
+
+        /// <summary>The nearest member.</summary>
+        internal string Name => Member is null ? "it" : $"'{Member.Name}' of {Owner!.Name}";
     }
 }

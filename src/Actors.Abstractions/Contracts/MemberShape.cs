@@ -24,6 +24,9 @@ internal sealed record MemberShape
 
     internal required bool IsWritten { get; init; }
 
+    /// <summary>Gets its value from an object; null if it has no getter.</summary>
+    internal required Func<object, object?>? Get { get; init; }
+
     /// <summary>Whether it is left out of every text, whatever its value.</summary>
     internal required bool IsNeverWritten { get; init; }
 
@@ -77,6 +80,7 @@ internal sealed record MemberShape
             FormerNames = [.. FormerNamesOf(member, declared)],
             IsRead = member.Set is not null || (member.AssociatedParameter is not null && condition != JsonIgnoreCondition.Always),
             IsWritten = member.Get is not null,
+            Get = member.Get,
             IsNeverWritten = member.Get is null || condition == JsonIgnoreCondition.WhenWriting,
             IsAlwaysWritten = isAlwaysWritten,
             IsRequired = member.IsRequired && isAlwaysWritten && !mayBeNull,

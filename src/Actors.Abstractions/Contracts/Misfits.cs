@@ -50,23 +50,24 @@ internal static class Misfits
         lineNumber: null,
         bytePositionInLine: null);
 
-    internal static string Rounded(string name, JsonShape shape)
-        => $"The stored {name} has a number that {shape.Type.Name} cannot hold exactly, and the next write rounds it. "
-            + "That is harmless after an intended or declared change. Otherwise restore the member's type.";
+    internal static JsonException Used(string path, string unknown, JsonShape shape) => At(
+        path,
+        $"uses '{unknown}', which {shape.Name} does not have. "
+        + $"Deploy the build that has it. To do without it, put [RemovedMember(\"{unknown}\")] on {shape.Name}.");
 
-    internal static string Repeated(string name)
-        => $"The stored {name} has items that its set counts as repeated, and the next write drops them. "
-            + "That is harmless if a declared change has made them equal. Otherwise restore the list, or the set's comparer.";
+    internal static JsonException Rounded(string path, string name, JsonShape shape) => At(
+        path,
+        $"would be rounded: {name} has a number that {shape.Type.Name} cannot hold exactly. "
+        + "Restore the member's type, or round the number in IUpgradable.Upgrade.");
 
-    internal static string Recomputed(MemberShape member, JsonShape shape)
-        => $"The stored '{member.Name}' differs from what {shape.Name} computes, and the next write replaces it. "
-            + "That is harmless after a change of its formula, or if only the order of a hashed collection differs. "
-            + $"If {member.CodeName} was a stored member, restore it. Otherwise put [RemovedMember(\"{member.Name}\")] on {shape.Name}.";
+    internal static JsonException Repeated(string path, string name) => At(
+        path,
+        $"would lose items: {name} has items that its set counts as repeated. Restore the list, or remove them in IUpgradable.Upgrade.");
 
-    internal static string MaybeRenamed(string unknown, JsonShape shape)
-        => $"A stored value has '{unknown}', which {shape.Name} does not read. It is kept, but handlers do not see it. "
-            + "That is harmless if a newer build has added it. "
-            + $"After a rename, put [WasNamed(\"{unknown}\")] on the new member.";
+    internal static JsonException Merged(string path, MemberShape member, JsonShape shape) => At(
+        path,
+        $"would lose items: '{member.Name}' of {shape.Name} has keys that its comparer counts as equal. "
+        + "Restore the comparer, or merge them in IUpgradable.Upgrade.");
 
     internal static JsonException TwoNames(string path, string former, string current) => new(
         $"The value at '{path}' has both '{current}' and its former name '{former}', with different values. "

@@ -1,5 +1,7 @@
+using System.Collections;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Actors.Records;
 
 namespace Actors.Contracts;
 
@@ -21,7 +23,7 @@ internal static class Rewriting
     }
 
     /// <summary>Returns null if the value cannot be written.</summary>
-    internal static string? TryWrite(object value, Type type, JsonSerializerOptions options)
+    internal static string? TryWrite(object? value, Type type, JsonSerializerOptions options)
     {
         try
         {
@@ -34,13 +36,33 @@ internal static class Rewriting
         }
     }
 
-    /// <summary>Returns the computed members whose stored values differ from those that this build computes.</summary>
-    internal static IEnumerable<MemberShape> FindReplaced(JsonObject stored, JsonShape declared, JsonShape shape)
+    /// <summary>Returns a set or a dictionary of an object whose own comparer merges stored keys; null if there is none.</summary>
+    internal static MemberShape? FindMerged(JsonObject stored, JsonShape declared, JsonShape shape)
     {
-        var computed = shape.Members.Where(member => member.IsComputed && SecretNodes.Open(stored[member.Name]) is not null).ToList();
-        if (computed.Count == 0 || TryRewrite(stored, declared) is not JsonObject written) return [];
-        return computed.Where(member => !IsSame(stored[member.Name], written[member.Name]));
+        var keyed = shape.Members.Where(member => member is { Shape.IsKeyed: true, Get: not null } && CountOf(member) > 1).ToList();
+        if (keyed.Count == 0) return null;
+        try
+        {
+            var owner = stored.Deserialize(declared.Type, ActorsJson.Stored)!;
+            return keyed.Find(member => member.Get!(owner) is IEnumerable restored && HasMerged(member, restored));
+        }
+        catch (Exception)
+        {
+            // As above.
+            return null;
+        }
 
-        static bool IsSame(JsonNode? before, JsonNode? after) => JsonNode.DeepEquals(SecretNodes.Open(before), SecretNodes.Open(after));
+        // An accessor that leaves entries out on purpose has no comparer.
+        bool HasMerged(MemberShape member, IEnumerable restored)
+            => CollectionComparers.Describe(restored).Length > 0 && restored.Cast<object?>().Count() < CountOf(member);
+
+        int CountOf(MemberShape member) => SecretNodes.Open(stored[member.Name]) switch
+        {
+            JsonArray items => CountDistinct(items),
+            JsonObject entries => entries.Count,
+            _ => 0,
+        };
     }
+
+    internal static int CountDistinct(JsonArray items) => items.DistinctBy(item => item?.ToJsonString()).Count();
 }

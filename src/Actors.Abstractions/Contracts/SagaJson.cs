@@ -56,12 +56,12 @@ internal sealed class SagaJson
 
     internal static SagaJson Of(Type type) => Known.GetOrAdd(type, static type => new SagaJson(type));
 
-    /// <summary>Writes the payload of a signal for its sender, as <see cref="ActorsJson.WriteRequest"/> writes a command.</summary>
+    /// <summary>Writes the payload of a signal for its sender, as <see cref="RequestJson.Write"/> writes a command.</summary>
     /// <remarks>If its fields cannot be written, they are left out. A saga that reads the signal then refuses it.</remarks>
     internal static string WriteSignal(object payload)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        return Of(payload.GetType()).Write(payload, plain: ActorsJson.Stored).Text;
+        return RequestJson.WithList(Of(payload.GetType()).Write(payload, plain: ActorsJson.Stored).Text, payload);
     }
 
     /// <summary>Writes a value of the type. If its fields cannot be written, it leaves them out, and the value cannot be read.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Actors.Contracts;
 
@@ -25,21 +26,27 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     /// <summary>The reader for everything but the states of entities in a silo.</summary>
     internal static StoredJson Default { get; } = new(ActorsJson.Stored);
 
-    /// <summary>Returns a caller's text with the declarations of its type applied. Invalid JSON stays as it is.</summary>
+    /// <summary>
+    /// Returns a caller's text with the declarations of its type applied, and without the unused members that the type lacks. Invalid JSON
+    /// stays as it is.
+    /// </summary>
     /// <exception cref="JsonException">A member has two names, a discriminator is wrong, or an upgrade has failed.</exception>
     internal static string Modernize(string json, Type type, bool withFields = false)
     {
         var shape = JsonShape.Of(type, withFields);
-        return shape.HasDeclarations ? WalkRequest(json, shape) : json;
+        var (values, unused) = shape.Kind == JsonTypeInfoKind.Object ? RequestJson.Split(json) : (json, []);
+        var fits = !shape.HasDeclarations && RequestJson.HasAll(shape, unused);
+        return fits ? values : WalkRequest(values, shape, unused);
     }
 
     /// <exception cref="JsonException">An object in a caller's text names none of the derived types that are allowed there.</exception>
-    internal static void CheckDerivedTypes(string json, Type type, bool withFields) => WalkRequest(json, JsonShape.Of(type, withFields));
+    internal static void CheckDerivedTypes(string json, Type type, bool withFields)
+        => WalkRequest(json, JsonShape.Of(type, withFields), unused: []);
 
-    private static string WalkRequest(string json, JsonShape shape)
+    private static string WalkRequest(string json, JsonShape shape, string[] unused)
     {
         if (!TryParse(json, out var tree)) return json;
-        var walk = new JsonWalk(JsonOrigin.Request);
+        var walk = new JsonWalk(JsonOrigin.Request, unused);
         try
         {
             var (value, _) = walk.Run(tree, shape);
@@ -67,20 +74,22 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     internal StoredValue Read(string json, Type type, JsonOrigin origin = JsonOrigin.Stored)
     {
         var shape = JsonShape.Of(type, lenient.IncludeFields);
+        (json, var unused) = origin == JsonOrigin.Work ? RequestJson.Split(json) : (json, []);
         var mayFit = !shape.NeedsWalk && !shape.DifferedLast;
         if (mayFit && ReadExactly(json, type) is { } fitting)
         {
-            var isSafe = origin != JsonOrigin.State || !shape.MayChangeByWriting || WritesBack(fitting, type, json);
+            var mayLose = origin is JsonOrigin.State or JsonOrigin.Work && shape.MayChangeByWriting;
+            var isSafe = !mayLose || WritesBack(fitting, type, json);
             if (isSafe) return new StoredValue(fitting, json, Kept: null);
         }
 
         // Only the serializer can say what is wrong with invalid JSON, and whether it accepts repeated members.
         if (!TryParse(json, out var tree)) return new StoredValue(ReadCurrent(json, type, _exact), json, Kept: null);
-        var walk = new JsonWalk(origin);
+        var walk = new JsonWalk(origin, unused);
         var (value, kept) = walk.Run(tree, shape);
         shape.DifferedLast = walk.Differs;
         var current = walk.Differs ? Write(value) : json;
-        return new StoredValue(ReadCurrent(current, type, lenient), current, kept) { Warnings = walk.Warnings };
+        return new StoredValue(ReadCurrent(current, type, lenient), current, kept);
     }
 
     private static object ReadCurrent(string json, Type type, JsonSerializerOptions options)
@@ -146,8 +155,4 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
 /// <param name="Value">The value.</param>
 /// <param name="Json">Its text in the current form, which the lenient serializer reads without loss.</param>
 /// <param name="Kept">Its unknown members, if it is a <see cref="JsonOrigin.State"/> and has any.</param>
-internal readonly record struct StoredValue(object Value, string Json, KeptMembers? Kept)
-{
-    /// <summary>The signs that a state's type has changed without a declaration, which are too weak for a refusal; null for none.</summary>
-    internal IReadOnlyCollection<string>? Warnings { get; init; }
-}
+internal readonly record struct StoredValue(object Value, string Json, KeptMembers? Kept);

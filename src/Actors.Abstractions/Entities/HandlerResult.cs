@@ -270,8 +270,9 @@ public sealed record HandlerRefusal(string Code, string Detail)
     public ImmutableArray<HandlerEvent> Events { get; init; } = [];
 
     /// <summary>
-    /// Stores a state with the refusal, for example that a card was declined. Nothing is stored if the caller retries the request after
-    /// this code, as sends, the outbox and subscriptions do, and steps of sagas can. The silo then logs a warning.
+    /// Stores a state with the refusal, for example that a card was declined. That is impossible if the caller retries the request after
+    /// this code, as sends, the outbox and subscriptions do, and steps of sagas can. The command then fails with
+    /// <see cref="ActorsErrorCode.HandlerFailed"/>.
     /// </summary>
     public HandlerRefusal Recording<TState>(TState state)
         where TState : class

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Actors.Contracts;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
@@ -39,7 +40,7 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
             names = NamesOfInputs[type] = (JobAttribute.NameOf(type), NameOfType(type));
         }
 
-        var (request, refusal) = Read(names.Job, ActorsJson.WriteRequest(input), options, now);
+        var (request, refusal) = Read(names.Job, RequestJson.Write(input), options, now);
         return (request with { IsTyped = true, InputType = names.Type }, refusal);
     }
 

@@ -279,7 +279,7 @@ internal sealed class SagaBlueprint<TInput>(
     {
         var input = (TInput)ActorsJson.ReadSent(json, typeof(TInput));
         DateOffsets.Require(Plan, json, typeof(TInput));
-        return ActorsJson.Write(input);
+        return RequestJson.Normalize(json, input);
     }
 
     private protected override string NormalizeSignal(string signal, string json)

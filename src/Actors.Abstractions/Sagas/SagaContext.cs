@@ -20,7 +20,7 @@ public class SagaContext<TInput>
         _context = context;
         _results = results;
         _undone = undone;
-        Input = SagaDataException.Read<TInput>("The input", context.Input);
+        Input = SagaDataException.ReadInput<TInput>(context.Input);
     }
 
     private protected SagaContext(SagaContext<TInput> other)
@@ -208,7 +208,9 @@ public sealed class SagaDataException : Exception
     {
     }
 
-    /// <summary>Reads the input, or an item of a loop.</summary>
+    internal static T ReadInput<T>(string json) => Read("The input", json, () => StoredJson.Default.Read<T>(json, JsonOrigin.Work));
+
+    /// <summary>Reads an item of a loop.</summary>
     internal static T Read<T>(string what, string json) => Read(what, json, () => StoredJson.Default.Read<T>(json));
 
     /// <summary>Reads the result of a step, or the payload of a signal.</summary>

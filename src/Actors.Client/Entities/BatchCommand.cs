@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Contracts;
 
 namespace Actors.Entities;
 
@@ -25,7 +26,7 @@ public sealed record BatchCommand(string Type, string Id, string Command, string
         where TEntity : class
     {
         ArgumentNullException.ThrowIfNull(command);
-        return new(EntityHandle<TEntity>.TypeName, id, WireNames.Of(command.GetType()), ActorsJson.WriteRequest(command), options);
+        return new(EntityHandle<TEntity>.TypeName, id, WireNames.Of(command.GetType()), RequestJson.Write(command), options);
     }
 
     /// <summary>Names the entity and the command. The JSON text is left out, because it can contain secrets.</summary>

@@ -55,7 +55,7 @@ public sealed class EntityHandle<TEntity> : IEntityHandle<TEntity>
         ICommand<TEntity> command, ExecuteOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
-        var json = ActorsJson.WriteRequest(command);
+        var json = RequestJson.Write(command);
         var name = WireNames.Of(command.GetType());
         return await _entities.ExecuteAsync(TypeName, Id, name, json, options, cancellationToken).ConfigureAwait(false);
     }

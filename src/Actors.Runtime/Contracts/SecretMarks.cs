@@ -19,7 +19,8 @@ internal static class SecretMarks
             var written = TryWrite(json, type);
             if (written is not null && !HasUnwrittenMember(tree, shape) && ReadsBack(written, json, type))
             {
-                return written.Contains(SecretJson.Member, StringComparison.Ordinal) ? written : json;
+                if (!written.Contains(SecretJson.Member, StringComparison.Ordinal)) return json;
+                return RequestJson.WithList(written, SecretJson.Read(json, type, ActorsJson.Stored)!);
             }
 
             var marks = Mark(tree, shape) + (written is null ? 0 : CopyMarks(OtherForms.Parse(written), tree));

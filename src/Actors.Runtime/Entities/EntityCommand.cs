@@ -12,9 +12,6 @@ internal abstract class EntityCommand
     /// <summary>The user's command.</summary>
     internal abstract object Value { get; }
 
-    /// <summary>The state that the handler's last run has returned; null if it has returned none.</summary>
-    internal object? LastState { get; private protected set; }
-
     /// <summary>Returns a refusal if the handler's type of state cannot read the stored one, or null.</summary>
     internal virtual Refusal? Validate(EntityValue? state) => null;
 
@@ -55,8 +52,7 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string bo
             throw new InvalidOperationException($"{typeof(TEntity).Name}.Handle({typeof(TCommand).Name}) returned an invalid result. {fault}");
         }
 
-        LastState = result!.State;
-        var next = result.State is TState changed ? EntityValue.Of(changed, state) : null;
+        var next = result!.State is TState changed ? EntityValue.Of(changed, state) : null;
         return new EntityOutcome(result, next, result.Refusal is null ? ActorsJson.Write(result.Reply) : "");
     }
 
@@ -104,9 +100,12 @@ internal sealed class EntityCommand<TEntity, TState, TCommand, TReply>(string bo
         _ => null,
     };
 
-    private static string? ValidateState(object? state) => state is null or TState
-        ? null
-        : $"The state is a {state.GetType().Name} and must be a {typeof(TState).Name}.";
+    private static string? ValidateState(object? state) => state switch
+    {
+        null => null,
+        TState => ComparerCheck.Explain(state, typeof(TState)),
+        _ => $"The state is a {state.GetType().Name} and must be a {typeof(TState).Name}.",
+    };
 }
 
 /// <summary>The commands that an entity class handles.</summary>

@@ -1,5 +1,4 @@
 using Actors.Commands;
-using Actors.Contracts;
 using Actors.Entities.Queries;
 using Actors.Erasure;
 using Actors.Records;
@@ -50,7 +49,6 @@ internal sealed class EntityGrain(
         if (registry.Find(TypeName) is not { } type) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
         if (!await Memory.WaitForRoomAsync() && !IsEssential) throw RecordFaults.NoMemory();
         var started = Time.GetTimestamp();
-        var stored = Cell.Image.State?.State;
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await InboxOf(type).ExecuteAsync(call);
         while (reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.Overloaded })
         {
@@ -58,7 +56,6 @@ internal sealed class EntityGrain(
             reply = await InboxOf(type).ExecuteAsync(call);
         }
 
-        StateWarnings.Log(logger, type.Name, stored?.Warnings);
         Sends?.Deliver();
         SetAlarm();
         RetireIfSpent();
@@ -169,13 +166,7 @@ internal sealed class EntityGrain(
         else if (at > state.UpdatedAt) Alarm.Set(at);
     }
 
-    private async Task<bool> FireTimersAsync()
-    {
-        var stored = Cell.Image.State?.State;
-        var hasFired = await new EntityTimers(Key, Cell, registry, targets, logger).FireDueAsync();
-        StateWarnings.Log(logger, TypeName, stored?.Warnings);
-        return hasFired;
-    }
+    private Task<bool> FireTimersAsync() => new EntityTimers(Key, Cell, registry, targets, logger).FireDueAsync();
 
     private async Task ExpireAsync()
     {

@@ -29,6 +29,8 @@ internal sealed partial class EntityRegistry : ICommandTargets, IRenamedEvents
     /// <summary>The types with their schemas, by name.</summary>
     internal ImmutableArray<EntityTypeDescription> Descriptions => _descriptions.Value;
 
+    internal IEnumerable<EntityType> Types => _types.Values;
+
     internal IEnumerable<string> TypeNamesOfUsers => _types.Keys.Where(type => !SecurityEntities.Contains(type));
 
     /// <summary>Returns everything that is wrong with the registered classes.</summary>
@@ -46,6 +48,10 @@ internal sealed partial class EntityRegistry : ICommandTargets, IRenamedEvents
         try
         {
             found.Read(command, body ?? "{}", out var refusal);
+
+            // It is executed as a stored command, whose numbers are not rounded and whose repeated items are not dropped.
+            var mayChange = refusal is null && JsonShape.Of(found.FindCommand(command)!.CommandType).MayChangeByWriting;
+            if (mayChange) found.Read(command, body ?? "{}", out refusal, isStored: true);
             if (refusal?.Thrown is not { } thrown) return refusal;
 
             LogCheckFailed(_logger, thrown, command, type);

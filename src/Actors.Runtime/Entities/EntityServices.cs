@@ -17,6 +17,7 @@ internal static class EntityServices
     {
         services.AddActorsOptions<EntityOptions, EntityOptionsValidator>("Actors:Entities");
         services.AddSingleton<IWarmedFeature, EntityWarmUp>();
+        services.AddHostedService<StateFormCheck>();
         services.TryAddSingleton<IndexCatalog>();
         services.AddHostedService<IndexService>();
         services.TryAddSingleton<EventNames>();

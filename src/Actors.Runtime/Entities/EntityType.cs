@@ -17,9 +17,10 @@ internal sealed class EntityType(string name, Type entity, Type state, EntityLif
 
     internal EntityLifetime Lifetime { get; } = lifetime;
 
-    internal ComparerCheck Comparers { get; } = new(name, state);
+    internal Type State => state;
 
-    internal UnstoredRefusals UnstoredRefusals { get; } = new();
+    /// <summary>Whether the class is one of Actors, and not of the application.</summary>
+    internal bool IsBuiltIn => entity.Assembly == typeof(Entity<>).Assembly || entity.Assembly == typeof(EntityType).Assembly;
 
     /// <summary>The events that its handlers can emit.</summary>
     internal EmittedEvents Events => EmittedEvents.Of(entity);
@@ -112,16 +113,5 @@ internal sealed class EntityCommandReader<TEntity, TState, TCommand, TReply> : E
 
     private static TCommand ReadSent(string body) => (TCommand)ActorsJson.ReadSent(body, typeof(TCommand));
 
-    // A schedule's body was checked as a caller's text, which can have members that the command says to skip.
-    private static TCommand ReadStored(string body)
-    {
-        try
-        {
-            return ReadSent(body);
-        }
-        catch (JsonException)
-        {
-            return StoredJson.Default.Read<TCommand>(body);
-        }
-    }
+    private static TCommand ReadStored(string body) => StoredJson.Default.Read<TCommand>(body, JsonOrigin.Work);
 }

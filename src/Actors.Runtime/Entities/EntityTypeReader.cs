@@ -63,6 +63,11 @@ internal static class EntityTypeReader
                 + "at most 100 characters in kebab case");
         }
 
+        if (wrong.Count == before && ComparerCheck.ExplainInitial(state) is { } comparer)
+        {
+            Require(false, $"has a state that cannot be stored as JSON. {comparer.TrimEnd('.')}");
+        }
+
         if (wrong.Count == before) IndexedType.Read(entity, fault => Require(false, fault));
         return wrong.Count > before ? null : new EntityType(
             attribute!.Type, entity, state, LifetimeOf(attribute, options), pairs.Select(pair => ReaderOf(entity, state, pair)));

@@ -30,9 +30,6 @@ internal sealed class EntityValue
 
     internal string Json => _json ??= StateJson.WriteWhole(_object!, _type!);
 
-    /// <summary>What reading the stored text has warned of; null for nothing.</summary>
-    internal IReadOnlyCollection<string>? Warnings { get; private set; }
-
     /// <param name="state">The state.</param>
     /// <param name="replaced">The state that it was made from. Its members that this build does not know are kept.</param>
     internal static EntityValue Of<T>(T state, EntityValue? replaced = null)
@@ -55,9 +52,7 @@ internal sealed class EntityValue
         if (_object is T known) return known;
         if (_current is not null) return StateJson.Read<T>(_current);
 
-        var stored = StateJson.Checked.Read(Json, typeof(T), JsonOrigin.State);
-        (var state, _current, _kept) = stored;
-        Warnings = stored.Warnings;
+        (var state, _current, _kept) = StateJson.Checked.Read(Json, typeof(T), JsonOrigin.State);
         if (Immutability.Of<T>()) _object = state;
         return (T)state;
     }

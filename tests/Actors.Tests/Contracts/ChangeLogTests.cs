@@ -1,5 +1,4 @@
-using Actors.Commands;
-using Actors.Entities;
+using Actors.Entities.Counters;
 using Actors.Schedules;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
@@ -13,58 +12,16 @@ namespace Actors.Tests.Contracts;
 public sealed class ChangeLogTests
 {
     [Fact]
-    public async Task A_stored_member_that_is_now_computed_and_the_rules_of_time_zones_are_logged_once()
+    public async Task The_rules_of_time_zones_are_logged_once()
     {
-        var isChanged = false;
         var log = new FakeLogCollector();
         await using var host = await ActorsTestHost.StartAsync(
-            actors => _ = isChanged ? actors.AddEntity<Computing>() : actors.AddEntity<Storing>(),
-            silo => silo.Services.AddLogging(logging => logging
+            silo: silo => silo.Services.AddLogging(logging => logging
                 .AddProvider(new FakeLoggerProvider(log)).AddFilter<FakeLoggerProvider>("Actors", LogLevel.Information)));
-        await TouchBothAsync();
 
-        isChanged = true;
-        await host.RestartAsync();
-        await TouchBothAsync();
-        var nightly = new Schedule(ScheduleTarget.Send("a", new Computing.Touch())) { Cron = "0 2 * * *", TimeZone = "Europe/Berlin" };
+        var nightly = new Schedule(ScheduleTarget.Send("a", new Counter.Add(1))) { Cron = "0 2 * * *", TimeZone = "Europe/Berlin" };
         foreach (var name in (string[])["first", "second"]) await host.Client.Schedules.PutAsync(name, nightly, Cancel);
 
-        Assert.Single(log.GetSnapshot(), entry => entry.Message.Contains("The stored 'total' differs", StringComparison.Ordinal));
         Assert.Single(log.GetSnapshot(), entry => entry.Message == ZoneRules.OfProcess.Description);
-
-        async Task TouchBothAsync()
-        {
-            foreach (var id in (string[])["a", "b"]) await host.Client.Entities.ExecuteAsync("sum", id, "touch", "{}", null, Cancel);
-        }
-    }
-
-    [Entity("sum")]
-    internal sealed class Storing : Entity<Storing.Sum>, IHandle<Storing.Touch>
-    {
-        public HandlerResult Handle(Touch command) => Update(new Sum { Total = 7 });
-
-        internal sealed record Touch : ICommand<Storing>;
-
-        internal sealed record Sum
-        {
-            public int Net { get; init; }
-
-            public int Total { get; init; }
-        }
-    }
-
-    [Entity("sum")]
-    internal sealed class Computing : Entity<Computing.Sum>, IHandle<Computing.Touch>
-    {
-        public HandlerResult Handle(Touch command) => Update(State with { Net = 1 });
-
-        internal sealed record Touch : ICommand<Computing>;
-
-        internal sealed record Sum
-        {
-            public int Net { get; init; }
-
-            public int Total => Net;
-        }
     }
 }

@@ -269,7 +269,9 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
         var marked = node.Host.Services.GetRequiredService<ICommandTargets>()
             .MarkSecrets("purse", "enrol", """{"tags":["a","a"],"logins":[{"password":"1234"}],"note":null}""");
 
-        Assert.Equal("""{"tags":["a"],"logins":[{"password":"***"}],"tip":null,"fee":5}""", SecretJson.Hide(marked));
+        var (values, unused) = RequestJson.Split(marked);
+        Assert.Equal("""{"tags":["a"],"logins":[{"password":"***"}],"tip":null,"fee":5}""", SecretJson.Hide(values));
+        Assert.Contains("fee", unused);
     }
 
     [Fact]

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Actors.Contracts;
 using Actors.Entities;
-using Actors.Records;
 
 namespace Actors.Tests.Contracts;
 
@@ -17,11 +15,14 @@ public sealed class SilentChangeTests
     [InlineData("""{"weights":[0.5,0.123456789012,0.987654321098]}""", "'weights' of Order has a number that Single")]
     [InlineData("""{"price":{"$actors-secret":1e-40}}""", "'price' of Order has a number that Decimal")]
     [InlineData("""{"tags":["a","b","a"]}""", "'tags' of Order has items that its set counts as repeated")]
-    public void What_the_next_write_would_round_or_drop_is_read_with_one_warning(string stored, string expected)
+    [InlineData("""{"codes":["a","A"]}""", "'codes' of Order has keys that its comparer counts as equal")]
+    [InlineData("""{"counts":{"a":1,"A":1}}""", "'counts' of Order has keys that its comparer counts as equal")]
+    public void What_the_next_write_would_round_or_drop_is_refused(string stored, string expected)
     {
-        var warnings = StateJson.Checked.Read(stored, typeof(Order), JsonOrigin.State).Warnings;
+        var refusal = EntityValue.Parse(stored).Validate<Order>();
 
-        Assert.Contains(expected, Assert.Single(warnings!), StringComparison.Ordinal);
+        Assert.Equal(ActorsErrorCode.StateUnreadable, refusal?.Code);
+        Assert.Contains(expected, refusal!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -37,6 +38,8 @@ public sealed class SilentChangeTests
     [InlineData("""{"rate":1E+300, "weights":[0.1,3]}""", """{"rate":1E+300,"weights":[0.1,3]}""")]
     [InlineData("""{"price":{"$actors-secret":1.5e3}}""", """{"price":{"$actors-secret":1500}}""")]
     [InlineData("""{"tags":["b","a"]}""", """{"tags":["a","b"]}""")]
+    [InlineData("""{"levels":["silver","basic"]}""", """{"levels":["basic"]}""")]
+    [InlineData("""{"codes":["a"],"counts":{"a":1}}""", """{"codes":["a"],"counts":{"a":1}}""")]
     [InlineData("""{"note":"n"}""", """{"note":"n"}""")]
     [InlineData("""{"cache":"c"}""", "{}")]
     public void What_fits_is_read_and_an_ignored_member_is_kept_unless_it_is_declared_as_removed(string stored, string expected)
@@ -47,17 +50,15 @@ public sealed class SilentChangeTests
     }
 
     [Theory]
-    [InlineData("""{"net":2,"gross":4}""", null)]
-    [InlineData("""{"gross":4,"net":2,"age":7}""", null)]
-    [InlineData("""{"net":2,"gross":5}""", "The stored 'gross' differs from what Bill computes")]
-    [InlineData("""{"net":2,"gross":4,"comment":"c"}""", "put [WasNamed(\"comment\")] on the new member")]
-    [InlineData("""{"net":2,"gross":4,"remark":"r","added":1}""", null)]
-    public void What_an_ordinary_deployment_can_cause_too_is_a_warning(string stored, string? expected)
-    {
-        var warnings = StateJson.Checked.Read(stored, typeof(Bill), JsonOrigin.State).Warnings;
+    [InlineData("""{"gross":4,"net":2,"age":7}""")]
+    [InlineData("""{"net":2,"gross":5}""")]
+    [InlineData("""{"net":2,"gross":4,"added":1}""")]
+    public void A_changed_formula_and_a_member_of_a_newer_build_are_read(string stored)
+        => Assert.Null(EntityValue.Parse(stored).Validate<Bill>());
 
-        if (expected is null) Assert.Null(warnings);
-        else Assert.Contains(expected, Assert.Single(warnings!), StringComparison.Ordinal);
+    internal enum Level
+    {
+        [WasNamed("silver")] Basic,
     }
 
     [RemovedMember("age")]
@@ -80,6 +81,14 @@ public sealed class SilentChangeTests
         [JsonIgnore(Condition = IfSet), Secret] public decimal? Price { get; init; }
 
         [JsonIgnore(Condition = IfSet)] public ImmutableSortedSet<string>? Tags { get; init; }
+
+        [JsonIgnore(Condition = IfSet)] public ImmutableHashSet<Level>? Levels { get; init; }
+
+        [JsonIgnore(Condition = IfSet)]
+        public ImmutableHashSet<string>? Codes { get; init => field = value?.WithComparer(StringComparer.OrdinalIgnoreCase); }
+
+        [JsonIgnore(Condition = IfSet)]
+        public ImmutableDictionary<string, int>? Counts { get; init => field = value?.WithComparers(StringComparer.OrdinalIgnoreCase); }
 
         [JsonIgnore(Condition = IfSet)] public ImmutableList<Order>? Parts { get; init; }
 

@@ -2,8 +2,6 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Testing;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Entities;
 
@@ -36,19 +34,21 @@ public sealed class RefusalEventTests
 
     [Fact]
     [SecondTier]
-    public async Task A_repeat_publishes_nothing_and_what_a_retried_refusal_loses_is_logged_once()
+    public async Task A_repeat_publishes_nothing_and_a_refusal_that_would_lose_its_state_or_event_is_a_failure()
     {
-        await using var host = await ActorsTestHost.StartAsync(
-            actors => actors.AddEntity<Door>(), silo => silo.Services.AddLogging(logging => logging.AddFakeLogging()));
+        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddEntity<Door>());
         var door = host.Grains.GetGrain<ICommandGrain>(GrainIds.Of("entity/refusing-door", "a"));
         var plain = new CommandCall { Command = "rap", Body = """{"isCounted":false}""", RequestId = "r" };
-        var sent = DurableCommand.ForOutbox("rap", """{"isCounted":true}""", Guid.NewGuid(), DateTimeOffset.UtcNow);
+        foreach (var call in new[] { plain, plain }) await door.ExecuteAsync(call, Cancel);
 
-        foreach (var call in new[] { plain, plain, sent, sent }) await door.ExecuteAsync(call, Cancel);
+        foreach (var body in (string[])["""{"isCounted":true}""", """{"isCounted":false}"""])
+        {
+            var reply = await door.ExecuteAsync(DurableCommand.ForOutbox("rap", body, Guid.NewGuid(), DateTimeOffset.UtcNow), Cancel);
+            var failed = Assert.IsType<CommandOutcome.HandlerFailed>(CommandOutcome.Of(reply));
+            Assert.Contains("Recording or Emit", failed.Refusal.Cause, StringComparison.Ordinal);
+        }
 
         var events = await host.Client.Events.ReadAsync(new() { After = "", Kind = "entity/refusing-door" }, Cancel);
-        var warnings = host.Services.GetFakeLogCollector().GetSnapshot().Where(line => line.Level == LogLevel.Warning);
-        Assert.Single(warnings, line => line.Message.Contains("'rap' of 'entity/refusing-door/a'", StringComparison.Ordinal));
         Assert.Single(events.Events);
         Assert.Null(await host.Client.Entities.Get<Door>("a").DescribeAsync(Cancel));
     }

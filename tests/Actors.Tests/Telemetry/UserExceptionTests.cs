@@ -67,14 +67,6 @@ public sealed class UserExceptionTests(UserExceptionTests.Node node) : IClassFix
         await LoggedAsync("set index", LogLevel.Warning, "is not indexed");
     }
 
-    [Fact]
-    public async Task A_state_that_cannot_be_read_back_is_logged()
-    {
-        await ExecuteAsync("comparers", new Keep("upgrade comparers"));
-
-        await LoggedAsync("upgrade comparers", LogLevel.Warning);
-    }
-
     [Theory]
     [InlineData("upgrade input")]
     [InlineData("compute deadline")]
@@ -224,8 +216,6 @@ public sealed class UserExceptionTests(UserExceptionTests.Node node) : IClassFix
 
     internal sealed record Plant(string Text) : ICommand<Page>;
 
-    internal sealed record Keep(string Text) : ICommand<Page>;
-
     internal sealed record Remind(string Text) : ICommand<Page>;
 
     internal sealed record Label(string Text) : ICommand<Card>;
@@ -238,13 +228,11 @@ public sealed class UserExceptionTests(UserExceptionTests.Node node) : IClassFix
     }
 
     [Entity("page")]
-    internal sealed class Page : Entity<PageState>, IHandle<Write>, IHandle<Plant>, IHandle<Keep>, IHandle<Remind>
+    internal sealed class Page : Entity<PageState>, IHandle<Write>, IHandle<Plant>, IHandle<Remind>
     {
         public HandlerResult Handle(Write command) => Update(State);
 
         public HandlerResult Handle(Plant command) => Update(new PageState { Text = command.Text });
-
-        public HandlerResult Handle(Keep command) => Update(new PageState { Text = command.Text });
 
         public HandlerResult Handle(Remind command) => Update(State).Schedule("remind", TimeSpan.FromSeconds(1), new Write(command.Text));
     }

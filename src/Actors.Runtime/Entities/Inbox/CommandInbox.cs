@@ -64,12 +64,11 @@ internal sealed partial class CommandInbox(
             if (command is null) return await RefuseAsync(call, unreadable!);
 
             var request = RequestOf(call, command, CalledBy.Current, Metadata.Current);
-            var dropsRecording = false;
             CommandDecider execute = (image, now) =>
             {
                 decidedOn = image.State;
                 var decision = EntityMachine.Execute(image, request, now);
-                dropsRecording = UnstoredRefusals.IsDropped(call, image.State, decision);
+                EntityReceipts.RequireStorable(call, decision, image.State);
                 return decision;
             };
             if (call.Undoes is { } undoes)
@@ -80,12 +79,7 @@ internal sealed partial class CommandInbox(
 
             var result = await _commits.CommitAsync(call, execute);
             if (result.Reply is CommandReply.Refused { Refusal.Thrown: { } ofState }) LogUpgradeFailed(ofState, key, call.Command);
-            if (dropsRecording && !result.IsRepeat) type.UnstoredRefusals.Report(logger, key, call.Command);
-            if (result.Origin == ReplyOrigin.Written) type.Comparers.Check(command, time, logger);
-            if (call.Following is null || result.Reply is not CommandReply.Done done) return result.Reply;
-
-            // The reply to a repeat was not checked against the claim of this call's batch.
-            if (result.IsRepeat) return done;
+            if (call.Following is null || result.IsRepeat || result.Reply is not CommandReply.Done done) return result.Reply;
             return done with { Following = await ExecuteFollowingAsync(call) };
         }
         catch (RecordTooLargeException exception)

@@ -22,6 +22,17 @@ internal static class EntityReceipts
         return EntityMachine.WriteReceipt(image, decision.Reply, retention, now);
     }
 
+    /// <summary>A refusal that is retried gets no receipt, so each retry would store its state and its events again.</summary>
+    /// <exception cref="InvalidOperationException">Such a refusal has a state or an event. That is a mistake of the handler.</exception>
+    internal static void RequireStorable(CommandCall call, Decision<EntityState, CommandReply> decision, EntityState? before)
+    {
+        if (!decision.Writes || !IsRetriedRefusal(call, decision.Reply)) return;
+        if (decision.Events.IsEmpty && ReferenceEquals(decision.Next?.State, before?.State)) return;
+        throw new InvalidOperationException(
+            $"The handler has refused '{call.Command}' with Recording or Emit. Neither can be stored, because this sender retries after "
+            + "a refusal, as sends, the outbox and subscriptions do. Return Update(...) with a reply that says no.");
+    }
+
     /// <summary>Whether the request of a receipt has changed something. A refused or barred request has not.</summary>
     internal static bool HasChanged(StoredReceipt receipt)
         => Read(receipt with { BodyHash = default }) is CommandReply.Done { Unchanged: false };
@@ -86,7 +97,7 @@ internal static class EntityReceipts
     private static bool AsksForReceipt(CommandCall call) => call.KeepsReply || call.ReceiptRetention is not null;
 
     /// <summary>Whether the reply is a refusal after which the caller retries the request under the same id.</summary>
-    internal static bool IsRetriedRefusal(CommandCall call, CommandReply reply)
+    private static bool IsRetriedRefusal(CommandCall call, CommandReply reply)
         => call.RequestId is not null && reply is CommandReply.Refused refused && call.Retries(refused.Refusal);
 
     private sealed record StoredReply

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using System.Text.Json;
 using Actors.Contracts;
 using Actors.Jobs;
 using Actors.Records;
@@ -134,9 +133,8 @@ internal static class SendList
 
     private static string BodyOf(HandlerSend send)
     {
-        var type = send.Message.GetType();
-        if (send.Signal is not null) return SagaJson.Of(type).Write(send.Message).Text;
-        return JsonSerializer.Serialize(send.Message, type, ActorsJson.Options);
+        if (send.Signal is null) return RequestJson.WriteChecked(send.Message);
+        return RequestJson.WithList(SagaJson.Of(send.Message.GetType()).Write(send.Message).Text, send.Message);
     }
 
     private static Refusal RefuseCount(int count) => new Refusal(

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Actors.Contracts;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -39,5 +40,5 @@ internal record StoredTimer
     internal RecordEvent EventOf(string type, object data) => new(type, data, IsDue: true) { Metadata = Metadata.Of(trace: null, Context) };
 
     internal virtual TimerDescription Describe()
-        => new() { Name = Name, Command = Command, Body = Body, DueAt = DueAt, Failure = Failure };
+        => new() { Name = Name, Command = Command, Body = RequestJson.WithoutList(Body), DueAt = DueAt, Failure = Failure };
 }

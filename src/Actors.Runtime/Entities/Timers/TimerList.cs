@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Text.Json;
+using Actors.Contracts;
 using Actors.Records;
 
 namespace Actors.Entities;
@@ -81,7 +81,7 @@ internal static class TimerList
     {
         Name = timer.Name,
         Command = WireNames.Of(command.GetType()),
-        Body = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options),
+        Body = RequestJson.WriteChecked(command),
         DueAt = DueTimeOf(timer, now, fired),
         Metadata = metadata,
     };

@@ -83,7 +83,7 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 
     private protected override string Normalize(string id, string json)
     {
-        var stored = input.Normalize(json);
+        var stored = input.Normalize(RequestJson.WithoutList(json));
         var values = AtStart(id, stored);
         foreach (var step in steps.Where(step => step.Plan.When is null))
         {
@@ -95,7 +95,8 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
         return stored;
     }
 
-    private protected override string NormalizeSignal(string signal, string json) => MembersOf(signal)!.Normalize(json);
+    private protected override string NormalizeSignal(string signal, string json)
+        => MembersOf(signal)!.Normalize(RequestJson.WithoutList(json));
 
     private protected override string Explain(string what, string json, JsonException exception) => $"The {what} is not valid. {exception.Message}";
 

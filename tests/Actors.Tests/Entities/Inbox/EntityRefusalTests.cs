@@ -80,15 +80,17 @@ public sealed class EntityRefusalTests(EntityHost host) : IClassFixture<EntityHo
     {
         var call = new CommandCall
         {
-            Command = "charge",
-            Body = """{"amount":5,"card":"4000-0002"}""",
+            Command = "reserve",
+            Body = Reserve,
             RequestId = "r-1",
-            RetriedCodes = ["card-declined"],
-            IgnoresBody = true,
+            RetriedCodes = ["out-of-stock"],
         };
-        Assert.Equal("card-declined", Refused(await host.Grain("payment", "retried").ExecuteAsync(call, Cancel)).Reason);
-        Assert.Null(await host.Client.Entities.DescribeAsync("payment", "retried", Cancel));
-        Assert.IsType<CommandReply.Done>(await host.Grain("payment", "retried").ExecuteAsync(call with { Body = """{"amount":5,"card":"4000-0001"}""" }, Cancel));
+        var stock = host.Grain("stock", "retried");
+
+        Assert.Equal("out-of-stock", Refused(await stock.ExecuteAsync(call, Cancel)).Reason);
+        Assert.Null(await host.Client.Entities.DescribeAsync("stock", "retried", Cancel));
+        await host.Client.Entities.ExecuteAsync("stock", "retried", "restock", """{"quantity":50}""", null, Cancel);
+        Assert.IsType<CommandReply.Done>(await stock.ExecuteAsync(call, Cancel));
     }
 
     /// <summary>The commit of another activation that read the row as it is now, has applied the request, and is about to write.</summary>

@@ -2,12 +2,11 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Testing;
-using Actors.Tests.Sagas;
 using Actors.Tests.Support;
 
 namespace Actors.Tests.Entities.Inbox;
 
-/// <summary>What a caller or an operator learns when a request is repeated, or a state cannot be restored as it is.</summary>
+/// <summary>What a caller learns when a request is repeated.</summary>
 public sealed class RepeatTests(RepeatTests.Node node) : IClassFixture<RepeatTests.Node>
 {
     private EntityClient Entities => node.Host.Client.Entities;
@@ -59,27 +58,13 @@ public sealed class RepeatTests(RepeatTests.Node node) : IClassFixture<RepeatTes
         Assert.Equal(first == "", reused.Message.Contains("Use a new id", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task A_comparer_that_is_lost_when_the_state_is_read_is_reported_once()
-    {
-        foreach (var id in (string[])["a", "b"]) await Entities.Get<Guests>(id).ExecuteAsync(new Arrive("ada"), null, Cancel);
-
-        var warnings = node.Log.With("comparer");
-
-        Assert.Equal(2, warnings.Count);
-        Assert.Contains(warnings, warning => warning.Contains("'Names' of GuestList", StringComparison.Ordinal));
-        Assert.Contains(warnings, warning => warning.Contains("'Seats' of Table", StringComparison.Ordinal));
-    }
-
     public sealed class Node : SharedHost
     {
         private int _calls;
 
-        internal WarningLog Log { get; } = new();
-
         protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
             actors => actors.AddEntity<Guests>(),
-            silo => Log.AddTo(silo.AddOutgoingGrainCallFilter(LoseFirstCallAsync)));
+            silo => silo.AddOutgoingGrainCallFilter(LoseFirstCallAsync));
 
         private Task LoseFirstCallAsync(IOutgoingGrainCallContext context)
         {
@@ -103,19 +88,7 @@ public sealed class RepeatTests(RepeatTests.Node node) : IClassFixture<RepeatTes
 
     internal sealed record GuestList
     {
-        public HashSet<string> Names { get; init; } = new(StringComparer.OrdinalIgnoreCase);
-
-        public List<Table> Tables { get; init; } = [new()];
-
-        public HashSet<string> Ordinal { get; init; } = new(StringComparer.Ordinal);
-
-        public HashSet<string> Restored { get; init => field = new(value, StringComparer.OrdinalIgnoreCase); }
-            = new(StringComparer.OrdinalIgnoreCase);
-    }
-
-    internal sealed record Table
-    {
-        public Dictionary<string, int> Seats { get; init; } = new(StringComparer.OrdinalIgnoreCase);
+        public HashSet<string> Names { get; init; } = [];
     }
 
     internal sealed record Arrive(string Name) : ICommand<Guests, bool>;
