@@ -62,7 +62,6 @@ internal sealed class PendingCommand<TState, TReply>(
     internal override IEnumerable<string> RequestIds => request switch
     {
         null => _decision.BarsMayExist ? _decision.Bars.Select(bar => bar.RequestId) : [],
-        { Guard: { } guard } => request.Ids.Append(guard),
         _ => request.Ids,
     };
 
@@ -114,7 +113,7 @@ internal sealed class PendingCommand<TState, TReply>(
 
     internal override void CompleteFrom(StoredReceipt receipt)
     {
-        if (request is null || receipt.RequestId == request.Guard)
+        if (request is null)
         {
             Fail(new BarExistsException());
             return;

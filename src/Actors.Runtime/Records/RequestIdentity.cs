@@ -44,12 +44,6 @@ internal sealed record RequestIdentity<TReply>(
     /// </summary>
     internal ImmutableArray<(string Id, Guid BodyHash)> Others { get; init; } = [];
 
-    /// <summary>
-    /// The id of a bar of the decision that may exist. If it does, and the request has no receipt, nothing is written and the caller gets
-    /// a <see cref="BarExistsException"/>.
-    /// </summary>
-    internal string? Guard { get; init; }
-
     internal IEnumerable<string> Ids => Others.Select(other => other.Id).Prepend(Id);
 
     /// <summary>Whether an earlier release or another build had this hash for the request. Null if none had another one.</summary>
@@ -71,5 +65,5 @@ internal sealed class RequestIdReusedException(string requestId, StoredReceipt r
     internal StoredReceipt Receipt => receipt;
 }
 
-/// <summary>A <see cref="RequestIdentity{TReply}.Guard"/>, or another bar that may exist, does. Nothing was carried out.</summary>
+/// <summary>A bar that may exist does. Nothing was carried out.</summary>
 internal sealed class BarExistsException() : Exception("A receipt that the request must write exists already.");
