@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Storage;
 using Actors.Storage.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,7 +10,7 @@ public static class SqliteActorsBuilderExtensions
 {
     /// <summary>Keeps state in one SQLite file. Only one process can use the file, so this is for a single silo.</summary>
     /// <param name="actors">The builder.</param>
-    /// <param name="path">The path of the file, on a local disk. Its folder is created if it is missing.</param>
+    /// <param name="path">The path of the file, on a local disk, and outside Development a full one. A missing folder is created.</param>
     /// <example>
     /// <code>
     /// builder.UseOrleans(silo => silo.UseLocalhostClustering().AddActors(actors => actors.UseSqlite("data/actors.db")));
@@ -21,6 +22,7 @@ public static class SqliteActorsBuilderExtensions
         ArgumentException.ThrowIfNullOrEmpty(path);
         actors.Services.AddSingleton<IRecordDatabase>(
             services => new SqliteDatabase(new SqliteStorageOptions { Path = path }, services.GetRequiredService<TimeProvider>()));
+        actors.Services.AddSingleton<LocalStorePlace>(new LocalStorePlace.OwnFile(path));
         return actors;
     }
 }
