@@ -41,6 +41,7 @@ internal static class DevCommand
         {
             return WebApplication.CreateBuilder(
             [
+                "--environment=Development",
                 $"--Actors:Http:Urls=http://127.0.0.1:{port}",
                 $"--Actors:Data={folder}",
                 "--Logging:LogLevel:Default=Warning",

@@ -37,6 +37,7 @@ internal static class Root
         root.Add(OutboxCommand.Create(global));
         root.Add(StoreCommand.Create(global));
         root.Add(DevCommand.Create());
+        root.Add(InitCommand.Create());
         root.Add(DoctorCommand.Create(global));
         root.Add(Servers.Create(global));
         root.Add(CompletionCommand.Create());

@@ -18,7 +18,7 @@ internal static class ClusteringOptionsExtensions
         services.AddOptions<ClusteringOptions>().Configure(Bind).ValidateOnStart();
         services.AddSingleton<IValidateOptions<ClusteringOptions>>(new EarlySettings<ClusteringOptions>(
             configuration, ["Actors:Clustering:Provider", "Actors:ClusterId", "Actors:ServiceId", .. ConnectionSetting.Keys]));
-        SettingsWarnings.AddCheck<ClusteringOptions>(services, Check);
+        services.AddSettingsCheck<ClusteringOptions>(Check);
         return services.AddSingleton<IValidateOptions<ClusteringOptions>>(new ClusteringOptionsValidator(allowed, configuration));
 
         void Bind(ClusteringOptions bound)
@@ -39,13 +39,6 @@ internal static class ClusteringOptionsExtensions
         {
             var settings = new SettingsSection("Actors:Clustering", configuration);
             settings.Get(nameof(options.StartTimeout), options.StartTimeout);
-            if (options is { Provider: ClusteringProvider.Embedded, Redis.Length: > 0 })
-            {
-                settings.Warnings.Add(
-                    $"ConnectionStrings:{ConnectionSetting.Redis.NameIn(configuration)} has no effect, because this is a single node. "
-                    + "To join a cluster, set Actors:Clustering:Provider (Actors__Clustering__Provider) to Redis.");
-            }
-
             return settings;
         }
     }

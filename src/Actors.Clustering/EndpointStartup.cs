@@ -57,7 +57,8 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
         if (!await AnswersAsync(local, cancellationToken).ConfigureAwait(false)) return;
         throw new ActorsSetupException(
             $"Another process already listens at {endpoint}. Stop it, or set {setting} "
-            + $"({setting.Replace(":", "__", StringComparison.Ordinal)}) to a free port.")
+            + $"({setting.Replace(":", "__", StringComparison.Ordinal)}) to a free port. Silos on one machine each need "
+            + "their own Actors:Silo:Port, Actors:Silo:GatewayPort and Actors:Http:Urls.")
         { IsTransient = true };
     }
 

@@ -83,6 +83,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         var mapped = endpoints.ServiceProvider.GetService<MappedApi>() ?? throw new ActorsSetupException(
             "The API has no services. Call builder.AddActorsServer() before the application is built. If it has a silo or an Orleans client already, call builder.AddActorsHttp().");
         mapped.IsMapped = true;
+        endpoints.ServiceProvider.GetRequiredService<StartGate>().CheckLateChange();
         var v1 = endpoints.MapGroup("/v1").WithGroupName("actors").AddEndpointFilter(JsonReplies.WriteAsync).ProducesProblems(
             ActorsErrorCode.InvalidRequest,
             ActorsErrorCode.InvalidKey,

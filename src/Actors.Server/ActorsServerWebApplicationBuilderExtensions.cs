@@ -1,7 +1,6 @@
 using Actors;
 using Actors.Clustering;
 using Actors.Hosting;
-using Actors.Security;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,7 +14,8 @@ public static class ActorsServerWebApplicationBuilderExtensions
     /// <summary>
     /// Adds a silo, its storage, its cluster, <see cref="ActorsClient"/> and the services of the HTTP API. Without settings, this is a single node
     /// that keeps its state in the folder <c>data</c>. An application without addresses of its own listens on http://127.0.0.1:7400. All settings
-    /// are in the section <c>Actors</c>, and are checked when the application starts.
+    /// are in the section <c>Actors</c>, and are checked when the application starts. Outside Development, the start demands a token for the
+    /// API, a lasting store, and a key if there are secrets.
     /// </summary>
     /// <remarks>
     /// In an existing application, replace the last line of the example with <c>app.MapActors()</c>, or with <c>app.MapActorsApi()</c> to map nothing
@@ -47,7 +47,6 @@ public static class ActorsServerWebApplicationBuilderExtensions
         builder.AddSettingsFiles();
         builder.UseActorsUrls();
         builder.AddActorsHttp();
-        MisplacedSettings.AddCheck<RecordStoreOptions>(services, Protection.Encryption, options => options.SecretKeys.Count > 0);
         ForgottenFileCheck.Add(services, configuration);
         services.AddOrleansLogLevels().BindClusteringOptions(configuration, ClusteringProvider.Embedded, ClusteringProvider.Redis, ClusteringProvider.Postgres);
         builder.UseOrleans(silo =>

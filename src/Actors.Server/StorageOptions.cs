@@ -4,7 +4,7 @@ namespace Actors.Hosting;
 internal sealed class StorageOptions
 {
     /// <summary>The folder of the SQLite file: <c>Actors:Data</c>. Default: data.</summary>
-    internal string Data { get; init; } = "data";
+    internal string Data { get; init; } = LocalStorePlace.DataFolder.DefaultPath;
 
     /// <summary><c>Actors:Storage:Provider</c>. Default: Sqlite when embedded, else Postgres.</summary>
     internal StorageProvider Provider { get; init; }

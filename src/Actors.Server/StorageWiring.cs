@@ -1,4 +1,6 @@
 using Actors.Clustering;
+using Actors.Storage;
+using Actors.Storage.Memory;
 using Actors.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,21 +17,25 @@ internal static class StorageWiring
         var (options, _, addresses) = ReadChecked(configuration, clustering);
 
         // Read again, because Actors:Data can still change.
-        SettingsWarnings.AddCheck<StorageOptions>(services, _ => ReadChecked(configuration, clustering).Settings);
-        SettingsWarnings.AddCheck<StorageOptions>(services, _ => addresses);
+        services.AddSettingsCheck<StorageOptions>(_ => ReadChecked(configuration, clustering).Settings);
+        services.AddSettingsCheck<StorageOptions>(_ => addresses);
         services.AddSingleton<IValidateOptions<StorageOptions>>(new EarlySettings<StorageOptions>(
             configuration, "Actors:Storage:Provider", "Actors:Storage:Databases", "Actors:Storage:Databases:0"));
         switch (options.Provider)
         {
             case StorageProvider.Sqlite:
                 services.AddSingleton(provider => LocalStore.Create(provider, configuration));
+                services.AddSingleton<LocalStorePlace>(_ => new LocalStorePlace.DataFolder(configuration["Actors:Data"]));
+                break;
+            case StorageProvider.Memory:
+                new ActorsBuilder(services).UseMemory();
                 break;
             case StorageProvider.Postgres when options.Databases.Count > 0 && addresses.Check.Result().Succeeded:
                 foreach (var database in options.Databases) AddPostgres(services, database, options, clustering);
                 break;
             default:
-                // Also for invalid settings: their validator stops the start, and a missing store would only be reported in addition.
-                new ActorsBuilder(services).UseMemory();
+                // The validator of the invalid settings stops the start, and a missing store would only be reported in addition.
+                services.AddSingleton<IRecordDatabase>(_ => new MemoryDatabase(TimeProvider.System));
                 break;
         }
     }
@@ -61,7 +67,7 @@ internal static class StorageWiring
         var usual = embedded ? StorageProvider.Sqlite : StorageProvider.Postgres;
         return new StorageOptions
         {
-            Data = configuration["Actors:Data"] ?? "data",
+            Data = configuration["Actors:Data"] ?? LocalStorePlace.DataFolder.DefaultPath,
             Provider = configuration["Actors:Storage:Provider"] is { } word ? SettingsText.ReadChoice<StorageProvider>(word) : usual,
             Databases = databases,
             StartTimeout = settings.Get("Storage:StartTimeout", new StorageOptions().StartTimeout),
@@ -99,7 +105,7 @@ internal static class StorageWiring
         bool IsTruth(string key) => configuration[$"Actors:Storage:{key}"] is not { } word || bool.TryParse(word, out _);
     }
 
-    /// <summary>Refuses invalid addresses of PostgreSQL, and warns if there are some although the state is kept elsewhere.</summary>
+    /// <summary>Refuses invalid addresses of PostgreSQL.</summary>
     private static SettingsSection CheckAddresses(IConfiguration configuration, StorageOptions options)
     {
         var list = configuration.GetSection("Actors:Storage:Databases");
@@ -108,13 +114,6 @@ internal static class StorageWiring
             ? ("Actors:Storage", "Databases")
             : (ConnectionSetting.Section, ConnectionSetting.Postgres.NameIn(configuration));
         var settings = new SettingsSection(section, configuration);
-        if (options is { Provider: StorageProvider.Sqlite or StorageProvider.Memory, Databases.Count: > 0 })
-        {
-            settings.Warnings.Add(
-                $"{section}:{name} has no effect, because the storage provider is {options.Provider}. "
-                + "To keep the state in PostgreSQL, set Actors:Storage:Provider (Actors__Storage__Provider) to Postgres.");
-        }
-
         if (options.Provider != StorageProvider.Postgres) return settings;
         foreach (var (key, address) in keys.DefaultIfEmpty(name).Zip(options.Databases))
         {

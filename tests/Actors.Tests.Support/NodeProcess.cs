@@ -15,6 +15,7 @@ public sealed class NodeProcess : ServerProcess
         _program = program;
         _variables = new Dictionary<string, string>
         {
+            ["DOTNET_ENVIRONMENT"] = "Development",
             ["Actors__Http__Urls"] = Url,
             ["Actors__Data"] = Path.Combine(Folder, "data"),
             ["Actors__Silo__Port"] = $"{LoopbackPorts.Next()}",

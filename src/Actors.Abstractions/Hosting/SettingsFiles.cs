@@ -30,20 +30,40 @@ public static class SettingsFiles
     public static void AddSettingsFiles(this IHostApplicationBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        var sources = ((IConfigurationBuilder)builder.Configuration).Sources;
+        AddTo(builder.Configuration, builder.Services);
+    }
+
+    /// <summary>Does the same for a silo in a host of the application, if a variable names a file with a setting of Actors.</summary>
+    internal static void AddIfNamed(IConfiguration configuration, IServiceCollection services)
+    {
+        // A further source makes the configuration load all others again, so it is added only where it is needed.
+        var isNamed = Variables().Any(file => KnownSettings.Contains(file.Key));
+        if (isNamed && configuration is IConfigurationBuilder builder) AddTo(builder, services);
+    }
+
+    private static void AddTo(IConfigurationBuilder configuration, IServiceCollection services)
+    {
+        var sources = configuration.Sources;
         if (sources.OfType<Source>().Any() || sources.LastOrDefault(source => source is EnvironmentVariablesConfigurationSource) is not { } variables) return;
         var files = new Source();
         sources.Insert(sources.IndexOf(variables) + 1, files);
 
         // The other invalid settings are reported at the start too.
-        if (files.Faults.Count > 0) builder.Services.AddOptions<Source>().Validate(static _ => false, string.Join(Environment.NewLine, files.Faults)).ValidateOnStart();
+        if (files.Faults.Count > 0) services.AddOptions<Source>().Validate(static _ => false, string.Join(Environment.NewLine, files.Faults)).ValidateOnStart();
     }
 
     /// <summary>Whether a setting is the path of a file with the value of another one.</summary>
     public static bool IsPath(string key) => key is not null && key.EndsWith(Suffix, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Whether a setting is an environment variable that names a file. In other sources, the suffix has no effect.</summary>
-    internal static bool NamesFile(string key) => IsPath(key) && Find(key[..^Suffix.Length]) is not null;
+    /// <summary>Whether a setting is an environment variable that names a file, and files are read.</summary>
+    internal static bool IsReadFromFile(IConfiguration configuration, string key)
+    {
+        var readsFiles = configuration is IConfigurationRoot root && root.Providers.OfType<Source>().Any();
+        return readsFiles && IsPath(key) && Find(WithoutSuffix(key)) is not null;
+    }
+
+    /// <summary>Returns the setting whose value is in the file that this one names.</summary>
+    internal static string WithoutSuffix(string key) => key[..^Suffix.Length];
 
     /// <summary>Returns the variable that names the file with a setting, and the file; null if the setting is not from a file.</summary>
     internal static (string Variable, string Path)? Find(string key) => Variables().Where(file => string.Equals(file.Key, key, StringComparison.OrdinalIgnoreCase))

@@ -8,7 +8,7 @@ namespace Actors.Hosting;
 /// Binds options to a section. A value that cannot be read keeps its default, and is reported with all other invalid settings when the host
 /// starts. The framework's own binder would stop at the first one, or ignore it.
 /// </summary>
-internal sealed class SettingsReader<TOptions>(string section, IConfiguration configuration, SettingsWarnings warnings)
+internal sealed class SettingsReader<TOptions>(string section, IConfiguration configuration)
     : IConfigureOptions<TOptions>, IValidateOptions<TOptions>
     where TOptions : class
 {
@@ -18,7 +18,7 @@ internal sealed class SettingsReader<TOptions>(string section, IConfiguration co
     {
         var settings = new SettingsSection(section, configuration);
         Read(Activator.CreateInstance<TOptions>(), "", settings);
-        return warnings.Report(settings);
+        return settings.Check.Result();
     }
 
     private static void Read(object options, string path, SettingsSection settings)

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using System.Reflection;
 using Actors.Input;
 using Microsoft.Extensions.Configuration;
@@ -18,9 +17,6 @@ internal sealed class SettingsSection(string section, IConfiguration configurati
     private readonly Dictionary<string, string?> _readable = new(StringComparer.OrdinalIgnoreCase);
 
     internal SettingsCheck Check { get; } = new(section);
-
-    /// <summary>Settings that are accepted, but may not have the effect that was meant.</summary>
-    internal List<string> Warnings { get; } = [];
 
     /// <summary>Returns a setting, or <paramref name="fallback"/> if it is missing or cannot be read.</summary>
     internal T Get<T>(string key, T fallback) => Get(key, typeof(T)) is T value ? value : fallback;
@@ -52,7 +48,7 @@ internal sealed class SettingsSection(string section, IConfiguration configurati
         var advice = $"It is a list. Give each item a setting of its own, such as {item} or {item}_FILE.";
         Check.Require(key, Hidden, string.IsNullOrEmpty(Find(key).Value), advice);
 
-        // Hints for misspelt settings come from the names that were read, so an empty list must have one too.
+        // The tests of the manual find the settings by the names that are read, so an empty list must have one too.
         if (example == "0") _ = Find($"{key}:0").Value;
         return [.. Find(key).GetChildren().Select(child => child.Key)];
     }
@@ -129,19 +125,8 @@ internal sealed class SettingsSection(string section, IConfiguration configurati
         }
         catch (FormatException fault)
         {
-            // Earlier releases read all that .NET reads, such as 300 as 300 days. Such a value keeps its meaning.
-            if (!TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var duration))
-            {
-                Check.Require(key, text, false, fault.Message);
-                return null;
-            }
-
-            if (duration > TimeSpan.Zero)
-            {
-                Warnings.Add($"{section}:{key} is '{text}', which is read as {DurationText.Format(duration)}. {fault.Message}");
-            }
-
-            return duration;
+            Check.Require(key, text, false, fault.Message);
+            return null;
         }
     }
 

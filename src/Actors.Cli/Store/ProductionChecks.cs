@@ -98,8 +98,8 @@ internal static class ProductionChecks
         }
 
         return Warning(
-            $"No key for secrets is set{where}. Values marked [Secret] are stored in clear text, or refused if the store has had a key.",
-            "Use the store's key if it has one. Otherwise create a key with 'openssl rand -base64 32'. Set Actors:Storage:SecretKeys:0 to "
+            $"No key for secrets is set{where}. Outside Development, a request that writes a secret is refused.",
+            "If you store secrets, use the store's key, or create the first one with 'actors init'. Set Actors:Storage:SecretKeys:0 to "
                 + "it on every silo. Earlier records stay in clear text until they are written again.");
     }
 

@@ -18,7 +18,7 @@ internal sealed class StoreLocation
     internal static StoreLocation Find(string? data, IReadOnlyList<string> databases)
     {
         foreach (var address in databases) CheckAddress(address);
-        var options = StoreSettings.Read(data, databases, Messages.Write);
+        var options = StoreSettings.Read(data, databases);
         switch (options.Provider)
         {
             case StorageProvider.Sqlite:

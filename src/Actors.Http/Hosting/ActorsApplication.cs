@@ -16,7 +16,7 @@ namespace Microsoft.AspNetCore.Builder;
 public static class ActorsApplication
 {
     /// <summary>The exit code when a restart cannot help: somebody must correct the settings, the storage or the program.</summary>
-    public const int CannotStart = 2;
+    public const int CannotStart = StartRefusedException.ExitCode;
 
     private const string HostCategory = "Microsoft.Extensions.Hosting.Internal.Host";
 
@@ -47,7 +47,7 @@ public static class ActorsApplication
             return false;
         }
 
-        SettingsSources.WarnOfUnreadFile(builder, Environment.CurrentDirectory);
+        SettingsSources.RefuseUnreadFile(builder, Environment.CurrentDirectory);
         return true;
     }
 
@@ -149,7 +149,7 @@ public static class ActorsApplication
     private static void Limit(KestrelServerOptions kestrel)
     {
         // Kestrel reads settings before the host validates them. Validate all of them here, so that every error is reported at once.
-        kestrel.ApplicationServices.GetService<IStartupValidator>()?.Validate();
+        kestrel.ApplicationServices.GetService<StartGate>()?.Check();
         kestrel.AddServerHeader = false;
 
         // Accept any byte here. The code that reads a header refuses invalid values with a problem.

@@ -14,7 +14,7 @@ internal sealed class ActorsHttpOptions
     public string Urls { get; set; } = "http://127.0.0.1:7400";
 
     /// <summary>
-    /// Whether the API can listen on addresses other than loopback although its callers need no token. Set this only if a proxy or the application
+    /// Whether callers need no token outside Development, or on addresses other than loopback. Set this only if a proxy or the application
     /// authenticates them. Default: false.
     /// </summary>
     public bool AllowUnauthenticated { get; set; }
@@ -54,7 +54,8 @@ internal sealed class ActorsHttpOptions
     public long BodyBytesMax { get; set; } = Math.Clamp(ManagedHeap.LimitOfProcess / 32, 2 * 1024 * 1024, 64 * 1024 * 1024);
 }
 
-internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, MappedApi api, IOptions<SecurityOptions> security) : IValidateOptions<ActorsHttpOptions>
+internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, MappedApi api, IServiceProvider services)
+    : IValidateOptions<ActorsHttpOptions>
 {
     internal const string BeyondLoopback =
         "Callers need no token, so everyone on the network could use the API. Use 127.0.0.1, or set Actors:Security:OwnerTokenFile (Actors__Security__OwnerTokenFile). "
@@ -97,19 +98,10 @@ internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, M
         var text = url.Replace("://*", "://0.0.0.0", StringComparison.Ordinal).Replace("://+", "://0.0.0.0", StringComparison.Ordinal);
         var parses = Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri is { AbsolutePath: "/" };
         check.Require(key, url, parses, "Use addresses such as http://127.0.0.1:7400.");
-        if (parses) check.Require(key, url, !api.IsMapped || options.AllowUnauthenticated || Loopback.IsName(uri!.Host) || AreCallersChecked(), BeyondLoopback);
-    }
 
-    private bool AreCallersChecked()
-    {
-        try
-        {
-            return security.Value.IsOn;
-        }
-        catch (OptionsValidationException)
-        {
-            // They have a message of their own.
-            return true;
-        }
+        // In production, ExposureCheck refuses an open API on every address.
+        if (!parses || !api.IsMapped || HostKinds.Of(services) == HostKind.Production) return;
+        var isClosed = Loopback.IsName(uri!.Host) || services.ReadUnvalidated<SecurityOptions>().IsOn;
+        check.Require(key, url, isClosed || options.AllowUnauthenticated, BeyondLoopback);
     }
 }

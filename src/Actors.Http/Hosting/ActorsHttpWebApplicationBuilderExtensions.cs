@@ -8,8 +8,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Microsoft.AspNetCore.Builder;
 
@@ -34,19 +32,10 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         builder.AddSettingsFiles();
         var services = builder.Services;
-        var asked = new AskedSettings();
-        ((IConfigurationBuilder)builder.Configuration).Add(asked);
-        services.AddHostedService(provider => new UnknownSettings(
-            asked,
-            builder.Configuration,
-            isSilo: provider.GetService<ILocalSiloDetails>() is not null,
-            provider.GetRequiredService<ILogger<UnknownSettings>>()));
         services.AddActorsOptions<ActorsHttpOptions, ActorsHttpOptionsValidator>("Actors:Http");
         services.AddActorsOptions<SecurityOptions, SecurityOptionsValidator>("Actors:Security").AddSingleton<Callers>().AddSingleton<CallerCertificates>().AddSingleton<CallerRefusals>();
         services.AddSingleton<HostUsers>().AddSingleton<CallerReader>();
-        services.AddSingleton(asked);
-        MisplacedSettings.AddCheck<SecurityOptions>(services, Protection.Authentication, options => options.IsOn);
-        services.AddSingleton<IValidateOptions<SecurityOptions>>(new DroppedArguments(builder.Configuration));
+        StartGate.AddCheck<ExposureCheck>(services);
         builder.AddActorsLogging();
         services.AddActorsClient();
         services.AddHostedService<AddressCheck>();

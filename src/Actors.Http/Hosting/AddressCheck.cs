@@ -36,13 +36,18 @@ internal sealed class AddressCheck(
         var addresses = server.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
         if (addresses.Select(BindingAddress.Parse).FirstOrDefault(IsPlain) is { } plain)
         {
-            throw new ActorsSetupException(
-                $"The server's address is '{plain}', so tokens would be sent in clear text. Use https://, with the certificate of Actors:Security:Tls:CertificateFile "
-                + "(Actors__Security__Tls__CertificateFile) or Kestrel:Certificates:Default:Path (Kestrel__Certificates__Default__Path). If a proxy encrypts the connections, set Actors:Http:AllowPlain (Actors__Http__AllowPlain) to true.");
+            throw new ActorsSetupException(ExplainPlain($"{plain}"));
         }
-
-        static bool IsPlain(BindingAddress address) => address is { Scheme: "http", IsUnixPipe: false, IsNamedPipe: false } && !Loopback.IsName(address.Host.Trim('[', ']'));
     }
+
+    internal static bool IsPlain(BindingAddress address)
+        => address is { Scheme: "http", IsUnixPipe: false, IsNamedPipe: false } && !Loopback.IsName(address.Host.Trim('[', ']'));
+
+    internal static string ExplainPlain(string address)
+        => $"The server's address is '{address}', so tokens would be sent in clear text. Use https:// in Actors:Http:Urls, with the "
+            + "certificate of Actors:Security:Tls:CertificateFile (Actors__Security__Tls__CertificateFile) or "
+            + "Kestrel:Certificates:Default:Path (Kestrel__Certificates__Default__Path). If a proxy encrypts the connections, set "
+            + "Actors:Http:AllowPlain (Actors__Http__AllowPlain) to true.";
 
     private static bool IsOurs(RouteEndpoint endpoint) => endpoint.Metadata.GetMetadata<MethodInfo>()?.Module == typeof(AddressCheck).Module;
 

@@ -1,10 +1,11 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 
 namespace Actors.Hosting;
 
 /// <summary>Explains files and arguments from which no settings are read.</summary>
-internal static class SettingsSources
+internal static partial class SettingsSources
 {
     private const string FileName = "appsettings.json";
 
@@ -21,26 +22,32 @@ internal static class SettingsSources
         _ => null,
     };
 
-    /// <summary>Warns about a file in the working directory if the application reads the one in another folder.</summary>
-    internal static void WarnOfUnreadFile(WebApplicationBuilder builder, string workingDirectory)
+    /// <summary>Refuses settings of Actors in the working directory if the application reads the file in another folder.</summary>
+    internal static void RefuseUnreadFile(WebApplicationBuilder builder, string workingDirectory)
     {
         var unread = Path.Combine(workingDirectory, FileName);
         var read = Path.Combine(builder.Environment.ContentRootPath, FileName);
-        if (!File.Exists(unread) || AreEqual(unread, read)) return;
-        SettingsWarnings.Add(
+        if (ReadIfPossible(unread) is not { } text || !OurSetting().IsMatch(text) || text == ReadIfPossible(read)) return;
+        StartGate.AddFault(
             builder.Services,
             $"The file '{unread}' is not read. Its settings have no effect. Move them to '{read}', or use environment variables.");
     }
 
-    private static bool AreEqual(string one, string other)
+    private static string? ReadIfPossible(string path)
     {
         try
         {
-            return File.ReadAllText(one) == File.ReadAllText(other);
+            return File.Exists(path) ? File.ReadAllText(path) : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return false;
+            return null;
         }
     }
+
+    // A category of logging, as in "Actors": "Debug", is no setting of ours.
+    [GeneratedRegex("""
+        "Actors"\s*:\s*\{|"Actors:|actors[-_](postgres|redis)"
+        """, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex OurSetting();
 }

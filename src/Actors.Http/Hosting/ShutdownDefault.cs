@@ -22,6 +22,6 @@ internal static class ShutdownDefault
         // The host ignores any other form without a word.
         var given = builder.Configuration[Setting];
         if (string.IsNullOrEmpty(given) || int.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out _)) return;
-        SettingsWarnings.Add(builder.Services, $"{Setting} is '{given}', which has no effect. Use a whole number of seconds, such as 600.");
+        StartGate.AddFault(builder.Services, $"{Setting} is '{given}', which has no effect. Use a whole number of seconds, such as 600.");
     }
 }

@@ -47,11 +47,20 @@ public static class ActorsRightEndpointConventionBuilderExtensions
             throw new ActorsSetupException("RequireActorsRight has no services. Call builder.AddActorsServer() or AddActorsHttp().");
         }
 
+        RequireAuthentication(endpoint.ApplicationServices);
         var route = (endpoint as RouteEndpointBuilder)?.RoutePattern;
         if (required.Parameters.FirstOrDefault(name => route?.GetParameter(name) is null) is { } unknown)
         {
             throw new ActorsSetupException(
                 $"RequireActorsRight names '{{{unknown}}}', but the route '{route?.RawText}' has no such parameter. Use one that it has.");
         }
+    }
+
+    private static void RequireAuthentication(IServiceProvider services)
+    {
+        var api = services.GetRequiredService<MappedApi>();
+        if (api.IsMapped) return;
+        api.HasRoutesWithRights = true;
+        services.GetRequiredService<StartGate>().CheckLateChange();
     }
 }

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Actors.Hosting;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
@@ -14,7 +13,8 @@ internal sealed class SecurityOptions
 
     /// <summary>
     /// The file with the owner's token, who may do everything and creates the tokens of others. At least 32 characters in one line. If it is set, every
-    /// caller needs a token, also on this machine. Default: null. If there are no <see cref="Issuers"/> either, only this machine can use the API.
+    /// caller needs a token, also on this machine. Default: null. If there are no <see cref="Issuers"/> either, only this machine can use the API,
+    /// and only in Development.
     /// </summary>
     public string? OwnerTokenFile { get; set; }
 
@@ -33,9 +33,9 @@ internal sealed class SecurityOptions
     internal string ReadOwnerToken() => File.ReadAllText(OwnerTokenFile!).Trim();
 }
 
-internal sealed class SecurityOptionsValidator(IConfiguration configuration) : IValidateOptions<SecurityOptions>
+internal sealed class SecurityOptionsValidator : IValidateOptions<SecurityOptions>
 {
-    private const string Create = "Create one with 'openssl rand -hex 32 > owner.token'.";
+    private const string Create = "Create one with 'actors init' or 'openssl rand -hex 32 > owner.token'.";
 
     public ValidateOptionsResult Validate(string? name, SecurityOptions options)
     {
@@ -53,14 +53,7 @@ internal sealed class SecurityOptionsValidator(IConfiguration configuration) : I
         }
 
         CheckGrants(check, "Certificates", options.Certificates.Grants);
-        var all = new ValidateOptionsResultBuilder();
-        all.AddResult(check.Result());
-        if (!options.IsOn)
-        {
-            foreach (var misspelt in MisspeltSecuritySettings.Find(configuration)) all.AddError(misspelt);
-        }
-
-        return all.Build();
+        return check.Result();
     }
 
     private static bool HasCertificates(string file)

@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -15,7 +16,8 @@ internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMe
     /// <summary>Adds the settings of this silo to its metadata. It reads options, so settings and code count alike.</summary>
     internal static void AddOwnItems(Dictionary<string, string> items, IServiceProvider services)
     {
-        var store = ReadUnvalidated<RecordStoreOptions>(services);
+        // The host validates the metadata too, and would report each invalid setting a second time.
+        var store = services.ReadUnvalidated<RecordStoreOptions>();
         items[HasExpectedId] = $"{!string.IsNullOrWhiteSpace(store.ExpectedId)}";
         items[HasSecretKeys] = $"{store.SecretKeys.Count > 0}";
     }
@@ -42,13 +44,5 @@ internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMe
         return new(silo.Address, silo.Host, Flag(HasExpectedId), Flag(HasSecretKeys));
 
         bool? Flag(string name) => bool.TryParse(known.Metadata.GetValueOrDefault(name), out var value) ? value : null;
-    }
-
-    // The host validates the metadata too, and would report each invalid setting a second time.
-    private static T ReadUnvalidated<T>(IServiceProvider services)
-        where T : class
-    {
-        var factory = new OptionsFactory<T>(services.GetServices<IConfigureOptions<T>>(), services.GetServices<IPostConfigureOptions<T>>());
-        return factory.Create(Options.DefaultName);
     }
 }

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Actors.Cluster;
 
-/// <summary>Decides from the mounts of a Linux container whether a folder outlives it.</summary>
+/// <summary>Decides from the mounts of Linux what a folder is on, and whether it outlives its container.</summary>
 internal static partial class ContainerMounts
 {
     /// <summary>Whether the folder is lost when its container is replaced.</summary>
@@ -10,15 +10,23 @@ internal static partial class ContainerMounts
     /// <param name="mountInfo">The lines of /proc/self/mountinfo. See proc_pid_mountinfo(5).</param>
     internal static bool IsEphemeral(string folder, IEnumerable<string> mountInfo)
     {
-        // Of two mounts at one place, the later hides the earlier.
-        var mounts = mountInfo.Select(Parse).OfType<Mount>().Where(mount => mount.Contains(folder));
-        if (mounts.OrderBy(mount => mount.Place.Length).LastOrDefault() is not { } nearest) return true;
+        if (FindMount(folder, mountInfo) is not { } nearest) return true;
 
         var isOwnFileSystem = nearest.Place == "/";
-        var isInMemory = nearest.Type is "tmpfs" or "ramfs";
         var isEmptyDir = nearest.Source.Contains("/kubernetes.io~empty-dir/", StringComparison.Ordinal);
-        return isOwnFileSystem || isInMemory || isEmptyDir || AnonymousVolume().IsMatch(nearest.Source);
+        return isOwnFileSystem || nearest.IsInMemory || isEmptyDir || AnonymousVolume().IsMatch(nearest.Source);
     }
+
+    /// <summary>Whether the folder is lost when the machine restarts.</summary>
+    internal static bool IsInMemory(string folder, IEnumerable<string> mountInfo) => FindMount(folder, mountInfo) is { IsInMemory: true };
+
+    internal static bool IsNetworkShare(string folder, IEnumerable<string> mountInfo)
+        => FindMount(folder, mountInfo)?.Type is "nfs" or "nfs4" or "cifs" or "smb3" or "smbfs";
+
+    // Of two mounts at one place, the later hides the earlier.
+    private static Mount? FindMount(string folder, IEnumerable<string> mountInfo)
+        => mountInfo.Select(Parse).OfType<Mount>().Where(mount => mount.Contains(folder))
+            .OrderBy(mount => mount.Place.Length).LastOrDefault();
 
     private static Mount? Parse(string line)
     {
@@ -31,12 +39,14 @@ internal static partial class ContainerMounts
     [GeneratedRegex(@"\\[0-7]{3}")]
     private static partial Regex Escape();
 
-    /// <summary>What an image's VOLUME gets without -v. The next 'docker run' gets another one.</summary>
-    [GeneratedRegex("/volumes/[0-9a-f]{64}/_data$")]
+    /// <summary>What an image's VOLUME gets from Docker or containerd without a mount. The next container gets another one.</summary>
+    [GeneratedRegex("/volumes/[0-9a-f]{64}(/_data)?$")]
     private static partial Regex AnonymousVolume();
 
     private sealed record Mount(string Source, string Place, string Type)
     {
+        internal bool IsInMemory => Type is "tmpfs" or "ramfs";
+
         internal bool Contains(string folder) => $"{folder}/".StartsWith($"{Place.TrimEnd('/')}/", StringComparison.Ordinal);
     }
 }

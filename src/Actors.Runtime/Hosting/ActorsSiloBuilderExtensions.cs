@@ -37,6 +37,7 @@ public static class ActorsSiloBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(silo);
         OrleansPlace.AddTo(silo.Services);
+        SettingsFiles.AddIfNamed(silo.Configuration, silo.Services);
         List<ServiceDescriptor> others = [.. silo.Services];
         silo.AddKernel();
         silo.Services.AddEntities();

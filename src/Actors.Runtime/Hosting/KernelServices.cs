@@ -34,6 +34,7 @@ internal static class KernelServices
         silo.Services.AddSweeping();
         silo.Services.AddCluster();
         silo.Services.AddLifecycle();
+        silo.Services.AddStartChecks();
         silo.Services.AddMemoryGuard();
     }
 
@@ -60,7 +61,7 @@ internal static class KernelServices
         ProcessTimeProvider.AddTo(services);
         ExitingErrorHandler.AddTo(services);
 
-        // Right after FirstHostedService, so that the host creates it before the silo.
+        // Among the first, so that the host creates it before the silo.
         services.Insert(1, ServiceDescriptor.Singleton<IHostedService, WarmUp>());
         services.AddOptions<Registrations>().ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<Registrations>, RegistrationValidator>());
@@ -69,6 +70,14 @@ internal static class KernelServices
         if (!BuildTool.IsRunning) services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinSteps>();
         services.AddSingleton<SiloEnding>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
+    }
+
+    private static void AddStartChecks(this IServiceCollection services)
+    {
+        services.AddActorsOptions<TemporaryStoreOptions, TemporaryStoreOptionsValidator>("Actors:Storage");
+        StartGate.AddCheck<UnusedSettings>(services);
+        StartGate.AddCheck<LastingStoreCheck>(services);
+        StartGate.AddCheck<SecretKeyCheck>(services);
     }
 
     private static void AddRecordStore(this IServiceCollection services)
@@ -86,8 +95,8 @@ internal static class KernelServices
 
     private static RecordStore CreateStore(IServiceProvider provider)
     {
-        // The host creates its services before it validates its options. Validate them here, so that every fault is reported at once.
-        provider.GetRequiredService<IStartupValidator>().Validate();
+        // An application can use the store before it starts its host.
+        provider.GetRequiredService<StartGate>().Check();
         List<IRecordDatabase> databases = [.. provider.GetServices<IRecordDatabase>()];
         if (databases.DistinctBy(database => database.GetType()).Count() > 1)
         {

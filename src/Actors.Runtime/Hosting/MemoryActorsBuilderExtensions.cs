@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Actors.Storage;
 using Actors.Storage.Memory;
 using Microsoft.Extensions.DependencyInjection;
@@ -8,6 +9,7 @@ namespace Orleans.Hosting;
 public static class MemoryActorsBuilderExtensions
 {
     /// <summary>Keeps state in memory: it is lost when the process ends. For tests and trials with a single silo.</summary>
+    /// <remarks>Outside Development, the silo starts with it only if <c>Actors:Storage:AllowTemporary</c> is set.</remarks>
     /// <example>
     /// <code>
     /// builder.AddActorsServer(actors => actors.UseMemory().AddEntity&lt;Account&gt;());
@@ -18,6 +20,7 @@ public static class MemoryActorsBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(actors);
         actors.Services.AddSingleton<IRecordDatabase>(services => new MemoryDatabase(services.GetRequiredService<TimeProvider>()));
+        actors.Services.AddSingleton<LocalStorePlace>(new LocalStorePlace.Memory());
         return actors;
     }
 }

@@ -11,9 +11,8 @@ internal static class StoreSettings
 {
     /// <param name="data">Replaces the settings' store with the SQLite file in this folder; null for none.</param>
     /// <param name="databases">Replace the settings' store with these PostgreSQL databases; empty for none.</param>
-    /// <param name="warn">Gets the settings that may not have the effect that was meant.</param>
     /// <exception cref="ActorsSetupException">A setting is invalid.</exception>
-    internal static StorageOptions Read(string? data, IReadOnlyList<string> databases, Action<string> warn)
+    internal static StorageOptions Read(string? data, IReadOnlyList<string> databases)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = AppContext.BaseDirectory });
         builder.Configuration.AddEnvironmentVariables();
@@ -27,9 +26,14 @@ internal static class StoreSettings
         SettingsSection[] sections = [settings, addresses];
         var faults = sections.SelectMany(section => section.Check.Result().Failures ?? []).ToList();
         faults.AddRange(ConnectionSetting.FindConflicts(configuration));
-        if (faults.Count > 0) throw new ActorsSetupException(string.Join('\n', faults));
+        if (options is { Provider: StorageProvider.Sqlite or StorageProvider.Memory, Databases.Count: > 0 })
+        {
+            faults.Add(
+                $"The connection string of PostgreSQL has no effect, because the storage provider is {options.Provider}. Set "
+                + "Actors:Storage:Provider (Actors__Storage__Provider) to Postgres, or name the store with --database or --data.");
+        }
 
-        foreach (var warning in sections.SelectMany(section => section.Warnings)) warn(warning);
+        if (faults.Count > 0) throw new ActorsSetupException(string.Join('\n', faults));
         return options;
     }
 

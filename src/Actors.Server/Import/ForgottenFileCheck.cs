@@ -8,22 +8,31 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Hosting;
 
 /// <summary>
-/// Warns when a PostgreSQL store is created beside a SQLite file with records: after a mere change of the provider, they seem to be gone.
-/// It is no error, because scripts may run a single node and then a cluster in one folder.
+/// Refuses to create a PostgreSQL store beside a SQLite file with records: after a mere change of the provider, they would seem to be
+/// gone. Developers often run a single node and then a cluster in one folder, so they get a warning.
 /// </summary>
 internal static partial class ForgottenFileCheck
 {
     internal static void Add(IServiceCollection services, IConfiguration configuration)
-        => services.AddOptions<RecordStoreOptions>().Configure<IServiceProvider>((options, provider) =>
+        => services.AddOptions<RecordStoreOptions>().Configure<IServiceProvider>(
+            (options, provider) => options.BeforeCreate = () => Check(provider, configuration));
+
+    private static void Check(IServiceProvider services, IConfiguration configuration)
+    {
+        var path = Path.GetFullPath(Path.Combine(configuration["Actors:Data"] ?? LocalStorePlace.DataFolder.DefaultPath, "actors.db"));
+        if (FindRecords(path) is not { } state) return;
+        var isDemo = bool.TryParse(configuration["Actors:Storage:AllowTemporary"], out var allowed) && allowed;
+        if (isDemo || HostKinds.Of(services) != HostKind.Production)
         {
-            // Images set the folder. If only the first start read it, later ones would report it as unknown.
-            var folder = configuration["Actors:Data"] ?? new StorageOptions().Data;
-            options.BeforeCreate = () =>
-            {
-                var path = Path.GetFullPath(Path.Combine(folder, "actors.db"));
-                if (FindRecords(path) is { } state) LogForgotten(provider.GetRequiredService<ILogger<RecordStore>>(), path, state);
-            };
-        });
+            LogForgotten(services.GetRequiredService<ILogger<RecordStore>>(), path, state);
+            return;
+        }
+
+        var fault = $"The database is empty, but the file '{path}' {state}. Nothing was changed. To keep them, stop the node that uses the "
+            + $"file, and run 'actors store import --data {Path.GetDirectoryName(path)} --database CONNECTION_STRING'. To begin without "
+            + "them, move the file away.";
+        throw services.GetRequiredService<StartGate>().Refuse([fault]);
+    }
 
     /// <summary>Says that the file has records, as the end of a sentence. Returns null if it has none that are not imported.</summary>
     /// <exception cref="ActorsSetupException">Its import was interrupted. A new store would keep that from being completed.</exception>
@@ -48,7 +57,7 @@ internal static partial class ForgottenFileCheck
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Creating an empty store in PostgreSQL, although the file '{Path}' {State}. They are not used, and fencing tokens begin "
-            + "at 1. To keep them, stop all silos, and run 'actors store import' with that file and an empty database.")]
+        Message = "Creating an empty store in PostgreSQL, although the file '{Path}' {State}. They are not used. "
+            + "To keep them, stop all silos, and run 'actors store import' with that file and an empty database.")]
     private static partial void LogForgotten(ILogger logger, string path, string state);
 }

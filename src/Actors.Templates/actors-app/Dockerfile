@@ -13,7 +13,7 @@ COPY --from=build /out/app .
 # A single node keeps its state here, so mount a named volume. The silos of a cluster keep their state in PostgreSQL.
 COPY --from=build --chown=1654:1654 /out/data /data
 USER 1654
-# Actors__Http__Urls replaces the port of the base image. Beyond loopback, Actors starts only if you say how callers are authenticated.
+# Actors__Http__Urls replaces the port of the base image. Actors starts only with a token for its callers, and a volume or PostgreSQL.
 ENV ASPNETCORE_HTTP_PORTS= \
     Actors__Http__Urls=http://*:7400 \
     Actors__Data=/data

@@ -45,6 +45,11 @@ internal static class NodeStart
         start.ArgumentList.Add(program);
         start.Environment["Actors__Http__Urls"] = url;
         start.Environment["Actors__Data"] = Path.Combine(folder, "data");
+
+        // Development would validate all services, which a start in production does not.
+        start.Environment["Actors__Http__AllowUnauthenticated"] = "true";
+        start.Environment["Actors__Storage__AllowTemporary"] = "true";
+        start.Environment["Actors__Storage__SecretKeys__0"] = Convert.ToBase64String(new byte[32]);
         return start;
     }
 

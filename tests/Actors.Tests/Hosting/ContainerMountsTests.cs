@@ -15,9 +15,26 @@ public sealed class ContainerMountsTests
     [InlineData("/srv/shop", "/app/data/backups", "ext4", true)]
     [InlineData("/", "/app/data", "tmpfs", true)]
     [InlineData($"/var/lib/docker/volumes/{Anonymous}/_data", "/app/data", "ext4", true)]
+    [InlineData($"/var/lib/containerd/io.containerd.grpc.v1.cri/containers/{Anonymous}/volumes/{Anonymous}", "/app/data", "ext4", true)]
     [InlineData("/var/lib/kubelet/pods/1/volumes/kubernetes.io~empty-dir/data", "/app/data", "ext4", true)]
     public void Only_a_persistent_mount_at_or_above_the_folder_keeps_it(string source, string place, string type, bool isEphemeral)
         => Assert.Equal(isEphemeral, ContainerMounts.IsEphemeral("/app/data", [Root, Mount(source, place, type)]));
+
+    [Theory]
+    [InlineData("nfs", true)]
+    [InlineData("nfs4", true)]
+    [InlineData("cifs", true)]
+    [InlineData("smb3", true)]
+    [InlineData("ext4", false)]
+    public void A_network_share_is_known_by_its_type(string type, bool isShare)
+        => Assert.Equal(isShare, ContainerMounts.IsNetworkShare("/app/data", [Root, Mount("/", "/app", type)]));
+
+    [Theory]
+    [InlineData(@"\\server\share\data", true)]
+    [InlineData(@"\\?\UNC\server\share", true)]
+    [InlineData(@"\\?\C:\data", false)]
+    [InlineData(@"C:\data", false)]
+    public void A_network_share_is_known_by_its_path(string path, bool isShare) => Assert.Equal(isShare, StoreDisk.IsUnc(path));
 
     [Fact]
     public void The_nearest_mount_decides()

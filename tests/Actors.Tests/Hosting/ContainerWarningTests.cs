@@ -3,7 +3,6 @@ using Actors.Cli.Store;
 using Actors.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Testing;
 
 namespace Actors.Tests.Hosting;
 
@@ -13,17 +12,16 @@ public sealed class ContainerWarningTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_data_folder_without_a_volume_is_a_warning_only_in_a_container(bool isInContainer)
+    public async Task A_data_folder_without_a_volume_is_a_finding_of_doctor_only_in_a_container(bool isInContainer)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only the mounts of Linux containers are checked.");
 
         // A file system in memory is no volume on any machine.
         var folder = Directory.CreateDirectory($"/dev/shm/actors-{Guid.NewGuid():N}");
         var url = $"http://127.0.0.1:{LoopbackPorts.Next()}";
-        using var logs = new FakeLoggerProvider();
         var builder = WebApplication.CreateBuilder(
             [$"Actors:Http:Urls={url}", $"Actors:Data={folder.FullName}", $"DOTNET_RUNNING_IN_CONTAINER={isInContainer}"]);
-        builder.Logging.ClearProviders().AddProvider(logs);
+        builder.Logging.ClearProviders();
         builder.AddActorsServer();
         JsonNode store;
         try
@@ -40,9 +38,7 @@ public sealed class ContainerWarningTests
             folder.Delete(recursive: true);
         }
 
-        var warnings = logs.Collector.GetSnapshot().Where(log => log.Level == LogLevel.Warning).Select(log => log.Message);
         var advice = ProductionChecks.Examine(store).Where(finding => finding.IsWarning).Select(finding => $"{finding.Advice}");
-        Assert.Equal(isInContainer, warnings.Where(NamesRemedies).Any(warning => warning.Contains(folder.Name, StringComparison.Ordinal)));
         Assert.Equal(isInContainer, advice.Any(NamesRemedies));
     }
 

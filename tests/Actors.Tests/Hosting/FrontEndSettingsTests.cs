@@ -1,5 +1,4 @@
 using Actors.Tests.Layout;
-using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Hosting;
 
@@ -10,7 +9,7 @@ public sealed class FrontEndSettingsTests
         ["Actors:Clustering:Provider=Redis", "ConnectionStrings:actors_redis=redis.invalid"];
 
     [Fact]
-    public async Task A_front_end_warns_of_no_setting_that_the_manual_gives_to_silos()
+    public async Task A_front_end_accepts_every_setting_that_the_manual_gives_to_silos()
     {
         var names = ReferencePage.ReadRows("settings.md", "setting").Select(row => row.Name).ToList();
         var ofSilos = names.SkipWhile(name => name != "Actors:Silo:Address").Select(name => $"{name}=1").ToList();
@@ -27,20 +26,13 @@ public sealed class FrontEndSettingsTests
         Assert.Empty(front.Warnings);
     }
 
-    [Fact]
-    public async Task A_front_end_says_what_it_leaves_to_silos_and_warns_of_the_rest()
+    [Theory]
+    [InlineData("Actors:Http:WaitMax")]
+    [InlineData("Actors:Locks:WaiterMax")]
+    public async Task A_front_end_refuses_a_misspelt_setting(string name)
     {
-        await using var front = await TestSettings.CheckFrontEndAsync([.. Cluster, "Actors:Locks:WaitersMax=50", "Actors:Http:WaitMax=9"]);
+        await using var front = await TestSettings.CheckFrontEndAsync([.. Cluster, "Actors:Locks:WaitersMax=50", $"{name}=9"]);
 
-        Assert.StartsWith("Unknown setting Actors:Http:WaitMax.", Assert.Single(front.Warnings), StringComparison.Ordinal);
-        Assert.Contains("Only silos read these settings: Actors:Locks:WaitersMax.", front.LinesOf(LogLevel.Information));
-    }
-
-    [Fact]
-    public async Task A_silo_warns_of_a_misspelt_setting_in_its_own_sections()
-    {
-        await using var silo = await TestSettings.CheckAsync("Actors:Locks:WaiterMax=50");
-
-        Assert.Contains(silo.Warnings, line => line.StartsWith("Unknown setting Actors:Locks:WaiterMax.", StringComparison.Ordinal));
+        Assert.StartsWith($"Unknown setting {name}.", Assert.Single(front.Faults), StringComparison.Ordinal);
     }
 }

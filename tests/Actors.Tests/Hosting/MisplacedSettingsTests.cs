@@ -36,10 +36,10 @@ public sealed class MisplacedSettingsTests
     [Theory]
     [InlineData("--Actors:Locks:WaiterMax=5", "Did you mean Actors:Locks:WaitersMax (Actors__Locks__WaitersMax)?")]
     [InlineData("--Actors:Defaults=0.6", "Remove it, or correct its name.")]
-    public async Task An_unknown_argument_gets_a_hint_only_if_a_setting_is_near(string line, string advice)
+    public async Task An_unknown_argument_is_refused_with_a_hint_only_if_a_setting_is_near(string line, string advice)
     {
         await using var settings = await TestSettings.CheckArgumentsAsync(line);
-        Assert.EndsWith(advice, Assert.Single(settings.Warnings), StringComparison.Ordinal);
+        Assert.EndsWith(advice, Assert.Single(settings.Faults), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -73,24 +73,12 @@ public sealed class MisplacedSettingsTests
     }
 
     [Theory]
-    [InlineData("Security:OwnerTokenFile", TokenName)]
-    [InlineData("OwnerTokenFile", TokenName)]
-    [InlineData("Storage:SecretKeys:0", KeyName)]
-    public async Task A_token_or_key_without_the_prefix_gets_a_warning(string name, string right)
-    {
-        await using var settings = await TestSettings.CheckAsync($"{name}={Key}");
-        Assert.Empty(settings.Faults);
-        Assert.Contains(right, Assert.Single(settings.Warnings), StringComparison.Ordinal);
-    }
-
-    [Theory]
     [InlineData("Actors:Storage:SecretKey", KeyName)]
     [InlineData("Actors_Outbound_Allow_0", "Actors__Outbound__Allow__0")]
     public async Task The_hint_for_a_list_is_its_first_item(string name, string right)
     {
         await using var settings = await TestSettings.CheckAsync($"Actors:Storage:SecretKeys:0={Key}", $"{name}=a");
-        Assert.Empty(settings.Faults);
-        Assert.EndsWith($"({right})?", Assert.Single(settings.Warnings), StringComparison.Ordinal);
+        Assert.EndsWith($"({right})?", Assert.Single(settings.Faults), StringComparison.Ordinal);
     }
 
     [Theory]

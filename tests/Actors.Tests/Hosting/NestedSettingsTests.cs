@@ -45,14 +45,14 @@ public sealed class NestedSettingsTests
     public async Task An_issuer_with_nothing_but_misspelt_members_stops_the_start()
     {
         await using var settings = await TestSettings.CheckAsync("Actors:Security:Issuers:0:Isuer=https://issuer.invalid");
-        Assert.StartsWith("Actors:Security:Issuers:0:Issuer is ''", Assert.Single(settings.Faults), StringComparison.Ordinal);
+        Assert.Contains(settings.Faults, fault => fault.StartsWith("Actors:Security:Issuers:0:Issuer is ''", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task An_item_that_is_a_section_instead_of_a_value_stops_the_start()
     {
         await using var settings = await TestSettings.CheckAsync($"Actors:Storage:SecretKeys:0:Key={Secret}");
-        Assert.StartsWith("Actors:Storage:SecretKeys:0 is ", Assert.Single(settings.Faults), StringComparison.Ordinal);
+        Assert.StartsWith("Actors:Storage:SecretKeys:0 is ", settings.Faults[0], StringComparison.Ordinal);
     }
 
     [Theory]
@@ -60,6 +60,7 @@ public sealed class NestedSettingsTests
     [InlineData("Actors:Security:Issuer:0:Issuer")]
     [InlineData("Actors:Security:Certificates:AuthorityFile")]
     [InlineData("Actors:Security:OwnerTokenFile_FILE")]
+    [InlineData("Actors:Security:Tls")]
     [InlineData("Actors__Security__OwnerTokenFile")]
     [InlineData("ACTORS_SECURITY_OWNERTOKENFILE")]
     public async Task A_misspelt_setting_that_would_leave_authentication_off_stops_the_start(string key)

@@ -31,20 +31,18 @@ public sealed class SettingValueTests
     }
 
     [Theory]
-    [InlineData("24:00:00", 24 * 24 * 60, "24 days")]
-    [InlineData("300", 300 * 24 * 60, "300 days")]
-    [InlineData("01:30", 90, "1 hour 30 minutes")]
-    public async Task A_treacherous_duration_keeps_its_meaning_and_gets_one_warning(string text, int minutes, string meaning)
+    [InlineData("24:00:00")]
+    [InlineData("300")]
+    [InlineData("01:30")]
+    public async Task A_duration_without_a_clear_unit_is_refused(string text)
     {
         await using var settings = await TestSettings.CheckAsync(Issuer, $"{Lifetime}={text}");
-        Assert.Equal(TimeSpan.FromMinutes(minutes), settings.Get<SecurityOptions>().Issuers[0].LifetimeMax);
-        Assert.StartsWith(
-            $"{Lifetime} is '{text}', which is read as {meaning}. ", Assert.Single(settings.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith($"{Lifetime} is '{text}'. ", Assert.Single(settings.Faults), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("Actors:Clustering:StartTimeout=00:30", "read as 30 minutes")]
-    [InlineData("Actors:Storage:StartTimeout=00:30", "read as 30 minutes")]
+    [InlineData("Actors:Clustering:StartTimeout=00:30", "minutes and seconds")]
+    [InlineData("Actors:Storage:StartTimeout=00:30", "minutes and seconds")]
     [InlineData("ConnectionStrings:actors-postgres=Host=db.invalid", "Actors:Storage:Provider")]
     [InlineData("Actors:Storage:Databases:0=Host=db.invalid", "Actors:Storage:Provider")]
     [InlineData("ConnectionStrings:actors-redis=redis.invalid", "Actors:Clustering:Provider")]
@@ -53,14 +51,35 @@ public sealed class SettingValueTests
     [InlineData("ACTORS_LOCKS_WAITERSMAX=5", "Actors__Locks__WaitersMax")]
     [InlineData("Actors:ClusterId_FILE=/run/secrets/id", "environment variable")]
     [InlineData("Actors:ClusterId=M\uFFFDller", "UTF-8")]
+    [InlineData("Actor:Locks:WaitersMax=5", "Actors__Locks__WaitersMax")]
+    [InlineData("ConnectionStrings:actors_postgress=Host=db.invalid", "ConnectionStrings:actors_postgres")]
+    public async Task A_setting_without_the_effect_that_was_meant_is_refused(string setting, string advice)
+    {
+        await using var settings = await TestSettings.CheckAsync(setting);
+        var fault = Assert.Single(settings.Faults);
+        Assert.Contains(setting.Split('=')[0].Replace(":0", "", StringComparison.Ordinal), fault, StringComparison.Ordinal);
+        Assert.Contains(advice, fault, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Postgres", "ConnectionStrings:actors_redis")]
+    [InlineData("Redis", "ConnectionStrings:actors_postgres", "Actors:Storage:Databases:0=Host=other.invalid")]
+    public async Task A_connection_string_that_a_cluster_does_not_use_is_refused(string provider, string unused, params string[] others)
+    {
+        string[] both = ["ConnectionStrings:actors_redis=redis.invalid", "ConnectionStrings:actors_postgres=Host=db.invalid"];
+        await using var settings = await TestSettings.CheckAsync([$"Actors:Clustering:Provider={provider}", .. both, .. others]);
+        Assert.StartsWith($"{unused} has no effect", Assert.Single(settings.Faults), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("OTEL_TRACES_EXPORTER=zipkin", "otlp")]
     [InlineData("OTEL_EXPORTER_OTLP_HEADERS=secret", "name=value")]
-    public async Task A_setting_without_the_effect_that_was_meant_gets_a_warning(string setting, string advice)
+    public async Task A_variable_of_OpenTelemetry_without_effect_gets_a_warning(string setting, string advice)
     {
         await using var settings = await TestSettings.CheckAsync(setting);
         Assert.Empty(settings.Faults);
         var warning = Assert.Single(settings.Warnings);
-        Assert.Contains(setting.Split('=')[0].Replace(":0", "", StringComparison.Ordinal), warning, StringComparison.Ordinal);
+        Assert.Contains(setting.Split('=')[0], warning, StringComparison.Ordinal);
         Assert.Contains(advice, warning, StringComparison.Ordinal);
     }
 
@@ -72,9 +91,23 @@ public sealed class SettingValueTests
     }
 
     [Fact]
-    public async Task Variables_of_the_command_and_of_Kubernetes_get_no_warning()
+    public async Task Variables_of_the_command_and_of_platforms_stop_no_start()
     {
-        await using var settings = await TestSettings.CheckAsync("ACTORS_URL=http://127.0.0.1:1", "ACTORS_SILO_PORT=tcp://127.0.0.1:1");
+        await using var settings = await TestSettings.CheckAsync(
+            "ACTORS_URL=http://127.0.0.1:1",
+            "ACTORS_TOKEN_FILE=owner.token",
+            "ACTORS_LOCK=report",
+            "ACTORS_SERVICE_HOST=127.0.0.1",
+            "ACTORS_PORT=tcp://127.0.0.1:1",
+            "ACTORS_SILO_PORT=tcp://127.0.0.1:1",
+            "ACTORS_SILO_PORT_7400_TCP=tcp://127.0.0.1:1",
+            "ACTORS_SILO_PORT_7400_TCP_ADDR=127.0.0.1",
+            "ACTORS:SILO_SERVICE_PORT_HTTP=7400",
+            "ACTORS:SILO_PORT=udp://127.0.0.1:1",
+            "ACTORS_HTTP=http://127.0.0.1:1",
+            "services:actors:http:0=http://127.0.0.1:1",
+            "ConnectionStrings:actors=Host=db.invalid",
+            "ConnectionStrings:actors_postgres2=Host=db.invalid");
         Assert.Empty(settings.Faults.Concat(settings.Warnings));
     }
 

@@ -54,19 +54,18 @@ public sealed class SettingsSourcesTests : IDisposable
         => Assert.False(ActorsApplication.TryCreateBuilder(new() { ContentRootPath = _folder.Path, Args = ["-Actors:Data=data"] }, out _));
 
     [Theory]
-    [InlineData(Valid, 1)]
-    [InlineData("{}", 0)]
-    public async Task A_file_in_the_working_directory_gets_a_warning_unless_it_is_a_copy(string text, int warnings)
+    [InlineData(Valid, "{}", true)]
+    [InlineData(Valid, Valid, false)]
+    [InlineData("""{ "Logging": { "LogLevel": { "Actors": "Debug" } } }""", "{}", false)]
+    public async Task Settings_in_the_working_directory_are_refused_unless_they_are_a_copy(string text, string read, bool isRefused)
     {
         var working = Directory.CreateDirectory(_folder.Combine("working")).FullName;
-        File.WriteAllText(SettingsFile, "{}");
+        File.WriteAllText(SettingsFile, read);
         File.WriteAllText(Path.Combine(working, "appsettings.json"), text);
         var builder = WebApplication.CreateBuilder(Start);
-        builder.Logging.ClearProviders().AddFakeLogging();
-        SettingsSources.WarnOfUnreadFile(builder, working);
+        SettingsSources.RefuseUnreadFile(builder, working);
         await using var application = builder.Build();
-        application.Services.GetService<IStartupValidator>()?.Validate();
-        var log = application.Services.GetFakeLogCollector().GetSnapshot();
-        Assert.Equal(warnings, log.Count(line => line.Message.Contains("is not read", StringComparison.Ordinal)));
+        var refusal = Record.Exception(() => application.Services.GetService<StartGate>()?.Check());
+        Assert.Equal(isRefused, refusal?.Message.Contains("is not read", StringComparison.Ordinal) is true);
     }
 }

@@ -1,8 +1,6 @@
 using Actors.Hosting;
 using Actors.Testing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Testing;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Tests.Hosting;
@@ -48,24 +46,21 @@ public sealed class SettingsTests
     }
 
     [Fact]
-    public async Task A_setting_that_nothing_reads_is_warned_of_with_the_nearest_that_there_is()
+    public async Task An_unknown_setting_is_refused_with_the_nearest_that_there_is()
     {
-        using var log = new FakeLoggerProvider();
-        await using var host = await ActorsTestHost.StartAsync(silo: silo =>
+        var refused = await Assert.ThrowsAnyAsync<OptionsValidationException>(() => ActorsTestHost.StartAsync(silo: silo =>
         {
             silo.Configuration["Actors:Http"] = "";
             silo.Configuration["Actors:Http:Url"] = "http://127.0.0.1:7401";
             silo.Configuration["Actors:Lock:WaitersMax"] = "7";
             silo.Configuration["Actors:Locks:RevokeGrace"] = "00:00:07";
             silo.Configuration["Actors:Entities:Types:document:Ttl"] = "00:10:00";
-            silo.Services.AddLogging(logging => logging.AddProvider(log));
-        });
+        }));
         Assert.Equal(
             [
-                "Unknown setting Actors:Http:Url. It has no effect. Did you mean Actors:Http:Urls (Actors__Http__Urls)?",
-                "Unknown setting Actors:Lock:WaitersMax. It has no effect. Did you mean Actors:Locks:WaitersMax (Actors__Locks__WaitersMax)?",
+                "Unknown setting Actors:Http:Url. Did you mean Actors:Http:Urls (Actors__Http__Urls)?",
+                "Unknown setting Actors:Lock:WaitersMax. Did you mean Actors:Locks:WaitersMax (Actors__Locks__WaitersMax)?",
             ],
-            log.Collector.GetSnapshot().Where(record => record.Category == typeof(UnknownSettings).FullName)
-                .Select(record => record.Message).Order(StringComparer.Ordinal));
+            refused.Failures.Order(StringComparer.Ordinal));
     }
 }

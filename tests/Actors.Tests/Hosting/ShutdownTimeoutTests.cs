@@ -1,7 +1,7 @@
+using Actors.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Tests.Hosting;
@@ -32,16 +32,13 @@ public sealed class ShutdownTimeoutTests
     }
 
     [Fact]
-    public async Task A_value_that_the_host_ignores_is_warned_of()
+    public void A_value_that_the_host_ignores_is_refused()
     {
         var builder = WebApplication.CreateBuilder(["--shutdownTimeoutSeconds=10m"]);
-        builder.Logging.ClearProviders().AddFakeLogging();
-        await using var application = Build(builder);
 
-        application.Services.GetService<IStartupValidator>()?.Validate();
+        var refusal = Assert.Throws<StartRefusedException>(() => Build(builder));
 
-        var line = Assert.Single(application.Services.GetFakeLogCollector().GetSnapshot());
-        Assert.StartsWith("shutdownTimeoutSeconds is '10m', which has no effect.", line.Message, StringComparison.Ordinal);
+        Assert.StartsWith("shutdownTimeoutSeconds is '10m', which has no effect.", refusal.Message, StringComparison.Ordinal);
     }
 
     private static WebApplication Build(WebApplicationBuilder builder)

@@ -13,7 +13,6 @@ namespace Actors.Tests.Hosting;
 internal sealed class TestSettings : IAsyncDisposable
 {
     private readonly WebApplication _server;
-    private readonly Func<IServiceProvider, object> _createUnknownSettings;
 
     private TestSettings(string[] settings, string[] arguments, bool isFrontEnd = false)
     {
@@ -35,10 +34,6 @@ internal sealed class TestSettings : IAsyncDisposable
 
         builder.AddActorsTelemetry();
         _server = builder.Build();
-
-        // Asking for all hosted services would create the silo.
-        _createUnknownSettings = builder.Services.Where(service => service.ServiceType == typeof(IHostedService))
-            .Select(service => service.ImplementationFactory).Single(create => create?.Method.ReturnType == typeof(UnknownSettings))!;
     }
 
     /// <summary>The lines with which the start is refused.</summary>
@@ -56,20 +51,18 @@ internal sealed class TestSettings : IAsyncDisposable
     /// <param name="line">The arguments, separated by spaces.</param>
     internal static Task<TestSettings> CheckArgumentsAsync(string line) => CheckAsync(new TestSettings([], line.Split(' ')));
 
-    private static async Task<TestSettings> CheckAsync(TestSettings checks)
+    private static Task<TestSettings> CheckAsync(TestSettings checks)
     {
-        var services = checks._server.Services;
         try
         {
-            services.GetRequiredService<IStartupValidator>().Validate();
-            await ((IHostedService)checks._createUnknownSettings(services)).StartAsync(CancellationToken.None);
+            checks._server.Services.GetRequiredService<StartGate>().Check();
         }
         catch (Exception exception) when (ActorsApplication.Faults(exception) is { Count: > 0 } faults)
         {
             checks.Faults = [.. faults.Distinct()];
         }
 
-        return checks;
+        return Task.FromResult(checks);
     }
 
     internal List<string> LinesOf(LogLevel level)

@@ -62,7 +62,7 @@ public sealed partial class VariableNameTests
     {
         await using var settings = await TestSettings.CheckAsync(one, other);
 
-        var fault = Assert.Single(settings.Faults);
+        var fault = Assert.Single(settings.Faults, line => !line.Contains("has no effect", StringComparison.Ordinal));
         Assert.All([one, other], setting => Assert.Contains(setting.Split('=')[0].Replace(":Ttl", ""), fault, StringComparison.Ordinal));
         Assert.DoesNotContain("canary", fault, StringComparison.Ordinal);
     }

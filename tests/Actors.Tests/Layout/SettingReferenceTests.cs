@@ -58,6 +58,7 @@ public sealed partial class SettingReferenceTests
         ("Actors:Silo", new SiloEndpointOptions()),
         ("Actors:Storage", new RecordStoreOptions()),
         ("Actors:Storage", new StorageOptions()),
+        ("Actors:Storage", new TemporaryStoreOptions()),
         ("Actors:Sweeping", new SweepOptions()),
     ];
 
@@ -75,6 +76,11 @@ public sealed partial class SettingReferenceTests
 
         ReferencePage.AssertSame(actual, Settings.Select(row => row.Name));
     }
+
+    // A start refuses every other name.
+    [Fact]
+    public void The_page_lists_the_settings_that_a_start_accepts()
+        => ReferencePage.AssertSame(KnownSettings.All, Settings.Select(row => Regex.Replace(row.Name, @"\{\w+\}", "NAME")));
 
     [Fact]
     public void Each_default_is_that_of_its_option()

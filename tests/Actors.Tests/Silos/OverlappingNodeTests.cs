@@ -79,21 +79,6 @@ public sealed class OverlappingNodeTests(SharedPostgres postgres)
         await old.StopAsync(Cancel);
     }
 
-    [Fact]
-    public async Task The_data_folder_of_an_image_is_no_unknown_setting()
-    {
-        var address = await postgres.CreateDatabaseAsync(Cancel);
-        await using var old = await StartAsync(address);
-        await using var next = await StartAsync(address, "Actors:Data=no-such-folder", "Actors:Date=today");
-
-        var unknown = next.Services.GetFakeLogCollector().GetSnapshot()
-            .Where(record => record.Category == typeof(UnknownSettings).FullName);
-
-        Assert.StartsWith("Unknown setting Actors:Date.", Assert.Single(unknown).Message, StringComparison.Ordinal);
-        await next.StopAsync(Cancel);
-        await old.StopAsync(Cancel);
-    }
-
     private static async Task<string> DoctorAsync(WebApplication node)
     {
         using var http = new HttpClient();

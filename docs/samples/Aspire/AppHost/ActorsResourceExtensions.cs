@@ -7,7 +7,7 @@ internal static class ActorsResourceExtensions
     private const string Gateway = "gateway";
 
     /// <summary>Runs a project that calls <c>AddActorsServer</c> as a single node, with its state in SQLite.</summary>
-    /// <remarks>The node has neither tokens nor TLS. <c>aspire publish</c> and <c>aspire deploy</c> are untested.</remarks>
+    /// <remarks>On your machine, the node needs no token. <c>aspire publish</c> and <c>aspire deploy</c> are untested.</remarks>
     /// <param name="builder">The AppHost.</param>
     /// <param name="name">The name of the resource.</param>
     /// <param name="data">The folder of the state, relative to the AppHost.</param>
@@ -15,6 +15,7 @@ internal static class ActorsResourceExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, string data)
         where TProject : IProjectMetadata, new()
         => builder.AddProject<TProject>(name, launchProfileName: null)
+            .WithEnvironment("DOTNET_ENVIRONMENT", builder.ExecutionContext.IsRunMode ? "Development" : "Production")
             .WithEnvironment("Actors__Data", Path.GetFullPath(data, builder.AppHostDirectory))
             .WithEnvironment("Actors__ClusterId", ClusterId)
             .WithEnvironment("Actors__ServiceId", ClusterId)

@@ -9,5 +9,6 @@ return await builder.RunActorsAsync(app =>
 {
     app.UseActorsProblems();
     app.MapPrometheusScrapingEndpoint("/metrics");
-    app.MapPost("/accounts/{id}/deposits", (string id, Deposit deposit, ActorsClient actors) => actors.Entities.Get<Account>(id).ExecuteAsync(deposit));
+    app.MapPost("/accounts/{id}/deposits", (string id, Deposit deposit, ActorsClient actors) => actors.Entities.Get<Account>(id).ExecuteAsync(deposit))
+        .RequireActorsRight("entities:write:account/{id}");
 });

@@ -24,6 +24,7 @@ internal sealed class WebProcess : ServerProcess
         return
         [
             "dotnet", Path.Combine(folder, $"{_project}.dll"), $"--urls={Http.BaseAddress}", $"--contentRoot={folder}",
+            "--environment=Development",
             .. _settings.Select(setting => $"--{setting.Key}={setting.Value}"),
         ];
     }

@@ -1,8 +1,6 @@
 using System.Text.RegularExpressions;
-using Actors.Security;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.CommandLine;
-using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
 
@@ -10,29 +8,26 @@ namespace Actors.Hosting;
 /// Refuses arguments that name a setting which the framework has not read. It skips what it cannot parse, and takes whatever follows a
 /// flag as its value. Authentication could otherwise stay off.
 /// </summary>
-internal sealed partial class DroppedArguments(ConfigurationManager configuration) : IValidateOptions<SecurityOptions>
+internal sealed partial class DroppedArguments(IConfiguration configuration) : IStartCheck
 {
-    public ValidateOptionsResult Validate(string? name, SecurityOptions options)
+    public IEnumerable<string> FindFaults()
     {
-        var result = new ValidateOptionsResultBuilder();
-        foreach (var key in configuration.Sources.OfType<CommandLineConfigurationSource>().SelectMany(FindDropped).Distinct())
-        {
-            result.AddError($"The argument {key} has no effect. Write it as --{key}=VALUE, and before any flag that has no value.");
-        }
-
-        return result.Build();
+        if (configuration is not IConfigurationBuilder builder) return [];
+        return from source in builder.Sources.OfType<CommandLineConfigurationSource>()
+               from key in FindDropped(source, builder)
+               select $"The argument {key} has no effect. Write it as --{key}=VALUE, and before any flag that has no value.";
     }
 
-    private IEnumerable<string> FindDropped(CommandLineConfigurationSource source)
+    private IEnumerable<string> FindDropped(CommandLineConfigurationSource source, IConfigurationBuilder builder)
     {
-        var parsed = source.Build(configuration);
+        var parsed = source.Build(builder);
         parsed.Load();
         foreach (var match in source.Args.Select(argument => Setting().Match(argument)).Where(match => match.Success))
         {
             var key = match.Groups["key"].Value;
             if (parsed.TryGet(key, out _)) continue;
 
-            // An application can read its arguments itself, and pass them on. This read makes the name a known one, so it comes last.
+            // An application can read its arguments itself, and pass them on.
             var value = configuration[key];
             var isPassedOn = value is { Length: > 0 } && source.Args.Any(argument => argument.EndsWith(value, StringComparison.Ordinal));
             if (!isPassedOn) yield return key;

@@ -1,0 +1,74 @@
+using Actors.Cluster;
+using Actors.Input;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Actors.Hosting;
+
+/// <summary>Refuses a store that a restart or a deployment would lose, or that its file system can damage.</summary>
+internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguration configuration) : IProductionCheck
+{
+    private const string Data = "Actors:Data (Actors__Data)";
+
+    public IEnumerable<string> FindFaults()
+    {
+        if (services.GetService<LocalStorePlace>() is not { } place) return [];
+        var folder = FolderOf(place);
+        if (folder is not null && StoreDisk.IsNetworkShare(folder))
+        {
+            var share = $"The folder '{Show(folder)}' is on a network share, where SQLite can damage its file. Use a local disk.";
+            return [$"{share} {Alternative(place)}"];
+        }
+
+        if (services.ReadUnvalidated<TemporaryStoreOptions>().AllowTemporary) return [];
+        List<string> faults = [.. new[] { ExplainPlace(place), folder is null ? null : ExplainDisk(folder) }.OfType<string>()];
+        return faults.Count == 0 ? [] : [$"{string.Join(' ', faults)} {Alternative(place)} {StoreAdvice.Demo}"];
+    }
+
+    // An empty path has a message of its own.
+    private static string? FolderOf(LocalStorePlace place) => place switch
+    {
+        LocalStorePlace.DataFolder { Path: not "" } data => FullFolder(data.Path ?? LocalStorePlace.DataFolder.DefaultPath),
+        LocalStorePlace.OwnFile file => Path.GetDirectoryName(Path.GetFullPath(file.Path)),
+        _ => null,
+    };
+
+    private static string? ExplainPlace(LocalStorePlace place) => place switch
+    {
+        LocalStorePlace.Memory => "The state is in memory, so it is lost when this process ends. Remove UseMemory, or the setting "
+            + "Actors:Storage:Provider.",
+        LocalStorePlace.DataFolder { Path: null } => $"{Data} is not set, so the state would depend on the working directory. For a "
+            + $"single instance, set it to the full path of a folder that outlasts deployments.{Existing(place)}",
+        LocalStorePlace.DataFolder { Path: { Length: > 0 } path } when !Path.IsPathFullyQualified(path)
+            => $"{Data} is '{Show(path)}', which depends on the working directory. Set it to the full path of a folder that outlasts "
+                + $"deployments.{Existing(place)}",
+        LocalStorePlace.OwnFile { Path: var path } when !Path.IsPathFullyQualified(path)
+            => $"The path '{Show(path)}' of UseSqlite depends on the working directory. Pass the full path of a file that outlasts "
+                + $"deployments.{Existing(place)}",
+        _ => null,
+    };
+
+    private static string Existing(LocalStorePlace place)
+        => FolderOf(place) is { } folder && Directory.Exists(folder) ? $" The state so far is in the folder '{Show(folder)}'." : "";
+
+    private string? ExplainDisk(string folder)
+    {
+        if (StoreDisk.LacksVolume(folder, configuration))
+        {
+            return $"The folder '{Show(folder)}' is not on a persistent volume, so the state is lost when this container is replaced. "
+                + "Mount a named volume or a claim there.";
+        }
+
+        var inMemory = $"The folder '{Show(folder)}' is in memory, so the state is lost when the machine restarts. Use one on a disk.";
+        return StoreDisk.IsInMemory(folder) ? inMemory : null;
+    }
+
+    private string Alternative(LocalStorePlace place) => StoreAdvice.IsServer(services) && place is not LocalStorePlace.OwnFile
+        ? StoreAdvice.Cluster
+        : "Or keep the state in PostgreSQL, with actors.UsePostgres(connectionString).";
+
+    private static string FullFolder(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+
+    // A connection string in the place of a path can have a password.
+    private static string Show(string path) => EchoedText.Mask(path);
+}
