@@ -1,5 +1,5 @@
 # A complete cluster on one machine: Redis, PostgreSQL, three silos, two front ends, nginx, Prometheus, Grafana and Jaeger.
-# First create the certificates, as docs/deployment.md describes.
+# First create the certificates, the token and the key, as docs/deployment.md describes.
 #   ACTORS_POSTGRES_PASSWORD=... ACTORS_GRAFANA_PASSWORD=... docker compose -f deploy/compose.yaml up --build
 # API http://127.0.0.1:7400, Grafana http://127.0.0.1:3000, Prometheus http://127.0.0.1:9090, Jaeger http://127.0.0.1:16686.
 name: actors
@@ -31,9 +31,9 @@ x-member: &member
   Actors__ClusterId: actors
   Actors__Logging__Format: Json
   Actors__Http__Urls: http://0.0.0.0:7400
-  # The API has no authentication. The network below is internal, and nginx only listens on loopback. Before you open it, put a proxy
-  # that authenticates callers in front.
-  Actors__Http__AllowUnauthenticated: "true"
+  Actors__Security__OwnerTokenFile: /run/secrets/owner-token
+  # The network below is internal, and nginx only listens on loopback. Before you open it, give nginx a certificate.
+  Actors__Http__AllowPlain: "true"
   ConnectionStrings__actors_redis: redis:6379
   # Silos and front ends encrypt their connections with the certificates in deploy/tls.
   Actors__Security__Tls__CertificateFile: /tls/web.crt
@@ -50,6 +50,7 @@ x-silo: &silo
   image: actors-silo:0.8.0
   # Only silo-1 builds the image, because concurrent builds of one tag can fail.
   pull_policy: never
+  secrets: [owner-token, secret-key]
   healthcheck: {test: [CMD, ./Actors.Silo, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
 
 x-front: &front
@@ -57,6 +58,7 @@ x-front: &front
   image: actors-client:0.8.0
   # Only front-1 builds the image, because concurrent builds of one tag can fail.
   pull_policy: never
+  secrets: [owner-token]
   healthcheck: {test: [CMD, ./Actors.Web, ready], interval: 10s, timeout: 5s, retries: 3, start_period: 60s}
   environment: *member
   depends_on:
@@ -98,6 +100,7 @@ services:
       Actors__Silo__Address: 172.28.74.11
       Actors__Security__Tls__CertificateFile: /tls/silo.crt
       Actors__Security__Tls__KeyFile: /tls/silo.key
+      Actors__Storage__SecretKeys__0_FILE: /run/secrets/secret-key
       ConnectionStrings__actors_postgres: Host=postgres;Database=actors;Username=actors;Password=${ACTORS_POSTGRES_PASSWORD}
     networks: {inside: {ipv4_address: 172.28.74.11}}
   silo-2:
@@ -179,6 +182,10 @@ networks:
     internal: true
     ipam: {config: [{subnet: 172.28.74.0/24}]}
   edge: {}
+
+secrets:
+  owner-token: {file: ./secrets/owner.token}
+  secret-key: {file: ./secrets/secrets.key}
 
 volumes:
   redis: {}

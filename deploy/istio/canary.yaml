@@ -83,4 +83,5 @@ spec:
           secret:
             secretName: actors
             items:
+              - {key: owner-token, path: owner-token}
               - {key: ConnectionStrings__actors-redis, path: redis}

@@ -8,9 +8,9 @@ data:
   Actors__Logging__Format: Json
   # IPv6 and IPv4, or only IPv4 if the kernel has no IPv6.
   Actors__Http__Urls: http://*:7400
-  # The API has no authentication. The ingress or service mesh in front of it must authenticate callers. network.yaml blocks all other
-  # connections.
-  Actors__Http__AllowUnauthenticated: "true"
+  Actors__Security__OwnerTokenFile: /run/secrets/actors/owner-token
+  # The ingress or service mesh in front of the API must encrypt its connections. network.yaml blocks all others.
+  Actors__Http__AllowPlain: "true"
   # Silos and front ends encrypt their connections. The files are those of certificates.yaml, and are read again when they are renewed.
   Actors__Security__Tls__CertificateFile: /tls/tls.crt
   Actors__Security__Tls__KeyFile: /tls/tls.key

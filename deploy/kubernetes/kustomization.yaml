@@ -8,7 +8,7 @@ resources:
   - silo.yaml
   - front.yaml
   - network.yaml
-# The secret is not included. Copy secret.example.yaml, set your own connection strings, and apply it first.
+# The secret is not included. Copy secret.example.yaml, set your own values, and apply it first.
 images:
   - name: actors-silo
     newName: registry.example.com/actors-silo

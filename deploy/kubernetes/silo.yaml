@@ -96,6 +96,8 @@ spec:
               value: /run/secrets/actors/redis
             - name: ConnectionStrings__actors_postgres_FILE
               value: /run/secrets/actors/postgres
+            - name: Actors__Storage__SecretKeys__0_FILE
+              value: /run/secrets/actors/secret-key
           # The first start creates the schema. A start after a crash waits until the cluster has removed the old silo.
           startupProbe:
             httpGet: {path: /readyz, port: http}
@@ -136,5 +138,7 @@ spec:
           secret:
             secretName: actors
             items:
+              - {key: owner-token, path: owner-token}
+              - {key: secret-key, path: secret-key}
               - {key: ConnectionStrings__actors-redis, path: redis}
               - {key: ConnectionStrings__actors-postgres, path: postgres}

@@ -6,7 +6,8 @@
 nameOverride: ""
 fullnameOverride: ""
 
-# The name of your Secret with the keys "postgres" and "owner-token", and "redis" if clustering is Redis. The chart never writes it.
+# The name of your Secret with the keys "postgres", "owner-token" and "secret-key", and "redis" if clustering is Redis.
+# The chart never writes it.
 secret: actors
 # More of its keys that all pods get as files in /run/secrets/actors, such as the authority of PostgreSQL's certificate.
 secretFiles: []
@@ -29,7 +30,9 @@ silo:
     requests: {cpu: "1", memory: 1Gi}
     limits: {memory: 2Gi}
   # Settings that are read from the Secret, as "setting: key".
-  secretSettings: {}
+  secretSettings:
+    # The key for members with [Secret]. Set it to null if your application stores no secrets.
+    Actors__Storage__SecretKeys__0: secret-key
   # The program's arguments, and more volumes with their mounts, as in a pod's specification.
   args: []
   volumes: []

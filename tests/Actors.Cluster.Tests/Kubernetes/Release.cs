@@ -15,13 +15,15 @@ internal sealed class Release(ControlPlane cluster, string space)
 
     public string OwnerToken { get; } = RandomNumberGenerator.GetHexString(64);
 
-    /// <summary>Creates the namespace, and the Secret with the owner's token and these keys.</summary>
+    public string SecretKey { get; } = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+
+    /// <summary>Creates the namespace, and the Secret with the owner's token, the key for secrets and these keys.</summary>
     public async Task PrepareAsync(Dictionary<string, string>? keys = null)
     {
         var labels = new Dictionary<string, string> { ["pod-security.kubernetes.io/enforce"] = "restricted" };
         await cluster.Api.CreateAsync("/api/v1/namespaces", new { metadata = new { name = space, labels } });
         keys ??= new() { ["postgres"] = "postgres://actors:never-used@db.invalid/actors" };
-        await cluster.Api.CreateSecretAsync(space, "actors", new(keys) { ["owner-token"] = $"{OwnerToken}\n" });
+        await cluster.Api.CreateSecretAsync(space, "actors", new(keys) { ["owner-token"] = $"{OwnerToken}\n", ["secret-key"] = SecretKey });
     }
 
     public Task<string> InstallAsync(params string[] options) => cluster.Tools.RunAsync(Install(options));

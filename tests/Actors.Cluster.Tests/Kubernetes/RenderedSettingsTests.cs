@@ -110,7 +110,7 @@ public sealed class RenderedSettingsTests
         var job = await kubelet.PrepareAsync(await release.StartBackupAsync());
         var (code, output) = await job.RunAsync(_cluster.Tools);
         Assert.True(code == 0, output);
-        Assert.Equal(["other", "postgres"], Names(job.Mounts["/run/secrets/actors"]));
+        Assert.Equal(["other"], Names(job.Mounts["/run/secrets/actors"]));
     }
 
     [Fact]
@@ -132,8 +132,11 @@ public sealed class RenderedSettingsTests
 
         await using var postgres = await StartPostgresAsync();
         await using var redis = await StartRedisAsync();
+        var token = RandomNumberGenerator.GetHexString(64);
         await _cluster.Api.CreateSecretAsync("actors", "actors", new()
         {
+            ["owner-token"] = token,
+            ["secret-key"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
             ["ConnectionStrings__actors-postgres"] = postgres.ConnectionString,
             ["ConnectionStrings__actors-redis"] = redis.ConnectionString,
         });
@@ -141,8 +144,9 @@ public sealed class RenderedSettingsTests
         await kubelet.RollOutAsync("actors-client", "client");
         var processes = await kubelet.StartAsync([pods[0], await FindServingPodAsync("actors", "client")]);
 
-        // The manifests leave authentication to a proxy.
-        await RestockAsync(processes[1].Http, "once");
+        foreach (var process in processes) await AssertRefusesAsync(process);
+        using var owner = KubernetesApi.CreateClient(processes[1].Url, _cluster.Authority.Pem, token);
+        await RestockAsync(owner, "once");
     }
 
     private static async Task<PostgresServer> StartPostgresAsync()

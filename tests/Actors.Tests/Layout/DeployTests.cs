@@ -39,6 +39,20 @@ public sealed partial class DeployTests
     }
 
     [Fact]
+    public void Every_node_needs_a_token()
+    {
+        var nodes = Compose["services"].Values.Where(service => service["image"].Text.StartsWith("actors-", StringComparison.Ordinal));
+        var settings = nodes.Select(node => node["environment"])
+            .Append(Manifests.Single(one => one["kind"].Text == "ConfigMap")["data"]);
+
+        Assert.All(settings, given =>
+        {
+            Assert.True(given["Actors__Security__OwnerTokenFile"].Exists);
+            Assert.False(given["Actors__Http__AllowUnauthenticated"].Exists);
+        });
+    }
+
+    [Fact]
     public void Every_image_is_pinned()
     {
         var images = Compose["services"].Values.Select(service => service["image"].Text)

@@ -85,7 +85,9 @@ silo{{ if .Values.front.image }} client{{ end }}
 {{- $values := .root.Values }}
 {{- $isJob := has .role (list "backup" "restore") }}
 {{- $settings := dict }}
-{{- if or (ne .role "client") (eq $values.clustering "Postgres") }}
+{{- /* A silo refuses a connection string that it does not use. */}}
+{{- $hasDatabases := regexMatch "(?i)actors__storage__databases__" (keys ($values.silo.secretSettings | default dict) | join " ") }}
+{{- if or (and (ne .role "client") (not $hasDatabases)) (eq $values.clustering "Postgres") }}
   {{- $_ := set $settings "ConnectionStrings__actors_postgres" "postgres" }}
 {{- end }}
 {{- if and (not $isJob) (eq $values.clustering "Redis") }}
@@ -93,7 +95,7 @@ silo{{ if .Values.front.image }} client{{ end }}
 {{- end }}
 {{- range $name, $key := $values.silo.secretSettings }}
   {{- $isDatabase := hasPrefix "actors__storage__databases__" (lower $name) }}
-  {{- if or (eq $.role "silo") (and $isJob $isDatabase) }}
+  {{- if and $key (or (eq $.role "silo") (and $isJob $isDatabase)) }}
     {{- $_ := set $settings $name $key }}
   {{- end }}
 {{- end }}
