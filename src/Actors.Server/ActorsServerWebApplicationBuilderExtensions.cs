@@ -14,8 +14,8 @@ public static class ActorsServerWebApplicationBuilderExtensions
     /// <summary>
     /// Adds a silo, its storage, its cluster, <see cref="ActorsClient"/> and the services of the HTTP API. Without settings, this is a single node
     /// that keeps its state in the folder <c>data</c>. An application without addresses of its own listens on http://127.0.0.1:7400. All settings
-    /// are in the section <c>Actors</c>, and are checked when the application starts. Outside Development, the start demands a token for the
-    /// API, a lasting store, and a key if there are secrets.
+    /// are in the section <c>Actors</c>, and are checked when the application starts. Outside Development, the start demands a token
+    /// for the API, a lasting store, and a key if there are secrets.
     /// </summary>
     /// <remarks>
     /// In an existing application, replace the last line of the example with <c>app.MapActors()</c>, or with <c>app.MapActorsApi()</c> to map nothing

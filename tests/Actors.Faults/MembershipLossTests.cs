@@ -21,9 +21,9 @@ public sealed class MembershipLossTests
         var settings = new Dictionary<string, string>
         {
             ["Actors:Clustering:Provider"] = provider,
-            ["ConnectionStrings:actors-redis"] = redis.ConnectionString,
             ["ConnectionStrings:actors-postgres"] = await postgres.CreateDatabaseAsync("actors", cancel),
         };
+        if (provider == "Redis") settings["ConnectionStrings:actors-redis"] = redis.ConnectionString;
 
         // A front end may be there before anything of its cluster is.
         await using var web = NodeProcess.Web(settings);

@@ -7,6 +7,14 @@ internal abstract record LocalStorePlace
     {
     }
 
+    /// <summary>The full path of the file. Null for memory, and for an empty path, which has a message of its own.</summary>
+    internal string? FilePath => this switch
+    {
+        DataFolder { Path: not "" } folder => Path.GetFullPath(Path.Combine(folder.Path ?? DataFolder.DefaultPath, "actors.db")),
+        OwnFile file => Path.GetFullPath(file.Path),
+        _ => null,
+    };
+
     /// <summary>The process's memory.</summary>
     internal sealed record Memory : LocalStorePlace;
 

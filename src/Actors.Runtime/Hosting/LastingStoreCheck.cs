@@ -25,13 +25,7 @@ internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguratio
         return faults.Count == 0 ? [] : [$"{string.Join(' ', faults)} {Alternative(place)} {StoreAdvice.Demo}"];
     }
 
-    // An empty path has a message of its own.
-    private static string? FolderOf(LocalStorePlace place) => place switch
-    {
-        LocalStorePlace.DataFolder { Path: not "" } data => FullFolder(data.Path ?? LocalStorePlace.DataFolder.DefaultPath),
-        LocalStorePlace.OwnFile file => Path.GetDirectoryName(Path.GetFullPath(file.Path)),
-        _ => null,
-    };
+    private static string? FolderOf(LocalStorePlace place) => Path.GetDirectoryName(place.FilePath);
 
     private static string? ExplainPlace(LocalStorePlace place) => place switch
     {
@@ -66,8 +60,6 @@ internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguratio
     private string Alternative(LocalStorePlace place) => StoreAdvice.IsServer(services) && place is not LocalStorePlace.OwnFile
         ? StoreAdvice.Cluster
         : "Or keep the state in PostgreSQL, with actors.UsePostgres(connectionString).";
-
-    private static string FullFolder(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
     // A connection string in the place of a path can have a password.
     private static string Show(string path) => EchoedText.Mask(path);

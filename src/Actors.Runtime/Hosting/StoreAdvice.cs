@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Hosting;
 
-/// <summary>Sentences that several refusals of a store share. They name all settings of a choice, so that it needs no further try.</summary>
+/// <summary>Sentences that refusals of a store share. They name all settings of a choice, so that it needs no further try.</summary>
 internal static class StoreAdvice
 {
     internal const string Demo = "Only for a demo, set Actors:Storage:AllowTemporary (Actors__Storage__AllowTemporary) to true.";

@@ -14,8 +14,7 @@ internal sealed class UnusedSettings(IServiceProvider services, IConfiguration c
     private const string Databases = "Actors:Storage:Databases";
 
     private const string UsePostgres =
-        $"For a single instance, set {Provider} (Actors__Storage__Provider) to Postgres. {StoreAdvice.Cluster} To take existing state "
-        + "along, run 'actors store import'.";
+        $"For a single instance, set {Provider} (Actors__Storage__Provider) to Postgres. {StoreAdvice.Cluster}";
 
     private static readonly string[] OfServer = ["Actors:Clustering:Provider", "Actors:Security:Tls:CertificateFile"];
 
@@ -71,8 +70,11 @@ internal sealed class UnusedSettings(IServiceProvider services, IConfiguration c
     private string ExplainLocal(string key, LocalStorePlace place)
     {
         var isChosenBySettings = place is LocalStorePlace.DataFolder || configuration[Provider] is not null;
-        var advice = isChosenBySettings && StoreAdvice.IsServer(services) ? UsePostgres : "To use it, pass it to actors.UsePostgres.";
-        return $"{key} has no effect, because the storage provider is {NameOf(place)}. {advice} Otherwise remove it.";
+        var advice = isChosenBySettings && StoreAdvice.IsServer(services) ? UsePostgres : "Pass it to actors.UsePostgres.";
+        var import = place.FilePath is { } file && File.Exists(file)
+            ? $" To keep the state so far, first run 'actors store import {file} --database CONNECTION_STRING'."
+            : "";
+        return $"{key} has no effect, because the storage provider is {NameOf(place)}. Remove it, or use PostgreSQL. {advice}{import}";
     }
 
     private List<string> ListedDatabases()

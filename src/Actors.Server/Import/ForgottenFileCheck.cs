@@ -19,7 +19,7 @@ internal static partial class ForgottenFileCheck
 
     private static void Check(IServiceProvider services, IConfiguration configuration)
     {
-        var path = Path.GetFullPath(Path.Combine(configuration["Actors:Data"] ?? LocalStorePlace.DataFolder.DefaultPath, "actors.db"));
+        if (new LocalStorePlace.DataFolder(configuration["Actors:Data"]).FilePath is not { } path) return;
         if (FindRecords(path) is not { } state) return;
         var isDemo = bool.TryParse(configuration["Actors:Storage:AllowTemporary"], out var allowed) && allowed;
         if (isDemo || HostKinds.Of(services) != HostKind.Production)
@@ -29,8 +29,7 @@ internal static partial class ForgottenFileCheck
         }
 
         var fault = $"The database is empty, but the file '{path}' {state}. Nothing was changed. To keep them, stop the node that uses the "
-            + $"file, and run 'actors store import --data {Path.GetDirectoryName(path)} --database CONNECTION_STRING'. To begin without "
-            + "them, move the file away.";
+            + $"file, and run 'actors store import {path} --database CONNECTION_STRING'. To begin without them, move the file away.";
         throw services.GetRequiredService<StartGate>().Refuse([fault]);
     }
 

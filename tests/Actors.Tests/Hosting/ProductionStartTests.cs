@@ -204,7 +204,7 @@ public sealed class ProductionStartTests : IDisposable
         {
             var builder = CreateBuilder(Open, Data);
             builder.AddActorsServer(actors => actors.UsePostgres(postgres.ConnectionString));
-            Find("actors store import", await FindFaultsAsync(builder));
+            Find($"actors store import {Path.Combine(_folder.Path, "data", "actors.db")} --database", await FindFaultsAsync(builder));
         }
     }
 

@@ -52,7 +52,8 @@ public sealed class WrongSetupTests
         var builder = Create();
         builder.AddActorsServer();
         builder.Configuration[key] = value;
-        Assert.Contains($"{key} was changed after", await StartAsync<OptionsValidationException>(builder), StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAnyAsync<OptionsValidationException>(() => builder.Build().StartOrDisposeAsync(Cancel));
+        Assert.Contains($"{key} was changed after", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

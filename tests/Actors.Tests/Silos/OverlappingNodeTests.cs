@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Actors.Cli.Store;
-using Actors.Hosting;
 using Actors.Jobs;
 using Actors.Testing;
 using Actors.Tests.Storage;
@@ -92,7 +91,7 @@ public sealed class OverlappingNodeTests(SharedPostgres postgres)
     {
         var builder = WebApplication.CreateBuilder(
             [$"Actors:Http:Urls=http://127.0.0.1:{LoopbackPorts.Next()}", "Actors:Sagas:Lease=1s", .. settings]);
-        builder.Logging.ClearProviders().AddFakeLogging();
+        builder.Logging.ClearProviders();
         builder.Services.AddSingleton(_begins);
         builder.AddActorsServer(actors => actors.UsePostgres(address).AddJob<OverlapJob>());
         var application = builder.Build();
