@@ -19,8 +19,8 @@ public sealed class CommandFuzzTests(HttpNode node) : IClassFixture<HttpNode>
     private static readonly string[] Beginnings =
         ["[suggest]", "[suggest:x]", "[suggest:999]", "[suggest:-1]", "[]", "[", "--version", "-h"];
 
-    // These change the settings of the user, or act on the whole process.
-    private static readonly string[] OnlyParsed = ["dev", "server", "event", "watch", "completion", "complete"];
+    // These change the settings or the folders of the user, or act on the whole process.
+    private static readonly string[] OnlyParsed = ["dev", "init", "server", "event", "watch", "completion", "complete"];
 
     private readonly Fuzz _fuzz = new(37);
     private readonly RootCommand _root = Root.Create();

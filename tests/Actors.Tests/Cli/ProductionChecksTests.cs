@@ -37,7 +37,7 @@ public sealed class ProductionChecksTests
     public void What_all_silos_lack_names_no_silo() => Assert.Collection(
         Warnings(Store([Bare, Bare])),
         warning => Assert.Matches(@"not set\. .*Actors:Storage:ExpectedId", warning),
-        warning => Assert.Matches(@"is set\. .*clear text.*openssl rand.*Actors:Storage:SecretKeys:0", warning));
+        warning => Assert.Matches(@"is set\. .*is refused.*actors init.*Actors:Storage:SecretKeys:0", warning));
 
     [Theory]
     [InlineData(Ready, " on the silo S0 ('h0'). ")]
