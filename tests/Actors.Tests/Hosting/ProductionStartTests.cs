@@ -195,7 +195,8 @@ public sealed class ProductionStartTests : IDisposable
         await using (var node = first.Build())
         {
             await node.StartOrDisposeAsync(Cancel);
-            await node.Services.GetRequiredService<ActorsClient>().Entities.Get<Counter>("kept").ExecuteAsync(new Counter.Add(1));
+            var counter = node.Services.GetRequiredService<ActorsClient>().Entities.Get<Counter>("kept");
+            await counter.ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel);
             await node.StopAsync(Cancel);
         }
 
