@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Actors;
+using Actors.Hosting;
 using Actors.Testing;
 using Actors.Testing.Storage;
 using Microsoft.Extensions.Configuration;
@@ -81,6 +82,7 @@ public static class ActorsTestClusterExtensions
             silo.AddActors(configure);
             store.AddTo(silo.Services);
             TestShutdown.AddTo(silo.Services);
+            silo.Services.AddSingleton<TestHostMark>();
             silo.Configure<SiloMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         };
     }

@@ -238,6 +238,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
         TestTime.Prepare(silo.Services);
         TestShutdown.AddTo(silo.Services);
+        silo.Services.AddSingleton<TestHostMark>();
         silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
         silo.Services.AddSingleton(SharedTypes);
 

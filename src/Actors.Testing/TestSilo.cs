@@ -1,4 +1,5 @@
 using Actors.Clustering;
+using Actors.Hosting;
 using Actors.Storage;
 using Actors.Sweeping;
 using Actors.Testing.Storage;
@@ -40,6 +41,7 @@ internal sealed class TestSilo(IServiceCollection services, IConfiguration confi
         ReplaceCluster();
         ReplaceClock();
         TestShutdown.AddTo(services);
+        services.AddSingleton<TestHostMark>();
         services.AddSingleton<IEnvironmentStatisticsProvider, NoEnvironmentStatistics>();
         services.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = ActorsTestHost.DirectoryCacheSize);
         services.Configure<SweepOptions>(sweeping => (sweeping.Period, sweeping.Sweepers) = (TimeSpan.FromMilliseconds(100), 1));
