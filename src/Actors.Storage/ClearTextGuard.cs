@@ -4,16 +4,19 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Storage;
 
 /// <summary>
-/// Keeps a silo without a key from writing secrets into a store that others encrypt. See "Secrets" in Recovery/README.md.
+/// Keeps a silo without a key from writing secrets in a deployment, or into a store that others encrypt. See "Secrets" in
+/// Recovery/README.md.
 /// </summary>
-internal sealed partial class ClearTextGuard(SecretCipher cipher, ILogger logger)
+internal sealed partial class ClearTextGuard(SecretCipher cipher, bool requiresKey, ILogger logger)
 {
+    internal const string KeyMissing = "A secret cannot be stored, because this silo has no key. Create one with 'actors init', and set "
+        + "Actors:Storage:SecretKeys:0 to it on every silo. If other silos have a key, use theirs.";
+
     private const string Refusal = "The store encrypts secrets, but this silo has no key. Set Actors:Storage:SecretKeys to the keys of "
         + "the other silos. If the key is lost, set a new one.";
 
     private readonly ConcurrentDictionary<IStoreMember, long> _markedEpochs = new();
     private readonly ConcurrentDictionary<IStoreMember, MarkReader> _readers = new();
-    private int _hasWarned;
     private int _hasLoggedRefusal;
 
     internal bool Encrypts => cipher.HasKeys;
@@ -34,7 +37,7 @@ internal sealed partial class ClearTextGuard(SecretCipher cipher, ILogger logger
         try
         {
             if (cipher.HasKeys) await MarkAsync(member, CancellationToken.None).ConfigureAwait(false);
-            else await RequireUnmarkedAsync(member, record).ConfigureAwait(false);
+            else await AdmitClearTextAsync(member, record).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is not StoreOverloadedException)
         {
@@ -54,16 +57,13 @@ internal sealed partial class ClearTextGuard(SecretCipher cipher, ILogger logger
         _markedEpochs[member] = epoch;
     }
 
-    private async Task RequireUnmarkedAsync(IStoreMember member, RecordKey record)
+    private async Task AdmitClearTextAsync(IStoreMember member, RecordKey record)
     {
-        if (await IsEncryptedAsync(member).ConfigureAwait(false))
-        {
-            if (Interlocked.Exchange(ref _hasLoggedRefusal, 1) == 0) LogRefused(record);
-            throw new StoreOverloadedException(Refusal);
-        }
+        if (!requiresKey && !await IsEncryptedAsync(member).ConfigureAwait(false)) return;
 
-        var outlivesProcess = member.Kind != StoreKind.Memory;
-        if (outlivesProcess && Interlocked.Exchange(ref _hasWarned, 1) == 0) LogClearText(record);
+        var reason = requiresKey ? KeyMissing : Refusal;
+        if (Interlocked.Exchange(ref _hasLoggedRefusal, 1) == 0) LogRefused(record, reason);
+        throw new StoreOverloadedException(reason);
     }
 
     private async Task<bool> IsEncryptedAsync(IStoreMember member)
@@ -76,14 +76,8 @@ internal sealed partial class ClearTextGuard(SecretCipher cipher, ILogger logger
     [LoggerMessage(Level = LogLevel.Warning, Message = "The store could not record yet that it encrypts secrets. Retrying. {Fault}")]
     internal partial void LogUnmarked(string fault);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A secret of '{Record}' was not written. " + Refusal + " This is logged once.")]
-    private partial void LogRefused(RecordKey record);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "'{Record}' has a [Secret], but this silo has no key. So the database and its backups have it in clear text. Create a "
-            + "key with 'openssl rand -base64 32', and set Actors:Storage:SecretKeys:0 to it on every silo. This is logged once.")]
-    private partial void LogClearText(RecordKey record);
+    [LoggerMessage(Level = LogLevel.Error, Message = "A secret of '{Record}' was not written. {Reason} This is logged once.")]
+    private partial void LogRefused(RecordKey record, string reason);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "A secret of '{Record}' was not written, because the database did not answer.")]
     private partial void LogUnknown(Exception exception, RecordKey record);

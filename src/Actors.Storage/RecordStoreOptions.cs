@@ -76,9 +76,12 @@ internal sealed class RecordStoreOptions
 
     /// <summary>
     /// The keys with which members marked <c>[Secret]</c> are stored, 32 bytes each in base64. The first one encrypts, and all of them decrypt.
-    /// Default: none, and secrets are stored in clear text.
+    /// Default: none, and only Development and tests can store secrets.
     /// </summary>
     public IReadOnlyList<string> SecretKeys { get; set; } = [];
+
+    /// <summary>Whether a secret is refused without a key, as in a deployment. Default: false.</summary>
+    internal bool RequiresKey { get; set; }
 
     /// <summary>Default: false.</summary>
     internal bool IsRestoreHoldSet => _restoreHold is not null;

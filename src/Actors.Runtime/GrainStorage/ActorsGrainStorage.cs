@@ -31,7 +31,7 @@ internal sealed class ActorsGrainStorage(
     {
         if (await records.ReadAsync(GrainRecordKeys.Of(grainId, stateName)).ConfigureAwait(false) is { } record)
         {
-            var (state, suffix) = Deserialize<T>(record.State);
+            var (state, suffix) = Deserialize<T>(SecretStates.Unmark(record.State));
             grainState.State = state ?? New<T>();
             grainState.ETag = $"{record.Version}{suffix}";
             grainState.RecordExists = record.State != GrainStateText.Cleared;
@@ -54,7 +54,8 @@ internal sealed class ActorsGrainStorage(
         var key = GrainRecordKeys.Of(grainId, stateName);
         var isJson = Json is not null || LegacyGrainStates.IsInFormat(grainState.ETag);
         var text = isJson ? LegacyGrainStates.Write(grainState.State, Json) : Serialize(key, grainState.State);
-        var etag = await PutAsync(key, grainState.ETag, text).ConfigureAwait(false);
+        var marked = SecretStates.Mark(grainState.State?.GetType() ?? typeof(T), text);
+        var etag = await PutAsync(key, grainState.ETag, marked).ConfigureAwait(false);
         grainState.ETag = isJson ? etag + LegacyGrainStates.ETagSuffix : etag;
         grainState.RecordExists = true;
     }

@@ -52,16 +52,24 @@ public sealed class KeylessSiloTests(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task One_on_a_store_without_encryption_warns_once_at_its_first_secret()
+    public async Task One_in_Development_writes_secrets_without_a_warning()
     {
         await using var keyless = await OpenFileAsync();
-        await keyless.CommitAsync(Write("plain", "{}"));
+
+        Assert.Equal(WriteResult.Committed, await keyless.CommitAsync(Write("first", Secret)));
         Assert.Empty(Warnings());
+    }
 
-        await keyless.CommitAsync(Write("first", Secret));
-        await keyless.CommitAsync(Write("second", Secret));
+    [Fact]
+    public async Task One_in_a_deployment_writes_all_but_secrets()
+    {
+        var file = new SqliteDatabase(new SqliteStorageOptions { Path = _folder.Combine("actors.db") }, TimeProvider.System);
+        await using var keyless = await OpenAsync(file, keys: [], requiresKey: true);
 
-        Assert.Contains("clear text", Assert.Single(Warnings()), StringComparison.Ordinal);
+        var refused = await Assert.ThrowsAsync<StoreOverloadedException>(() => keyless.CommitAsync(Write("first", Secret)));
+
+        Assert.Contains("actors init", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(WriteResult.Committed, await keyless.CommitAsync(Write("first", "{}")));
     }
 
     [Fact]
@@ -119,9 +127,10 @@ public sealed class KeylessSiloTests(SharedPostgres postgres) : IDisposable
     private Task<RecordStore> OpenAsync(string address, params string[] keys)
         => OpenAsync(new PostgresDatabase(new PostgresStorageOptions { ConnectionString = address }), keys);
 
-    private async Task<RecordStore> OpenAsync(IRecordDatabase database, string[] keys)
+    private async Task<RecordStore> OpenAsync(IRecordDatabase database, string[] keys, bool requiresKey = false)
     {
-        var store = new RecordStore([database], new RecordStoreOptions { SecretKeys = keys }, TimeProvider.System, _logger);
+        var options = new RecordStoreOptions { SecretKeys = keys, RequiresKey = requiresKey };
+        var store = new RecordStore([database], options, TimeProvider.System, _logger);
         await store.MigrateAsync(Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
         return store;
     }
