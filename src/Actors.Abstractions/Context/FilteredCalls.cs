@@ -1,4 +1,3 @@
-using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors;
@@ -6,9 +5,18 @@ namespace Actors;
 /// <summary>Calls the application's code within its filters. Only the code decides whether the call has succeeded.</summary>
 internal static class FilteredCalls
 {
-    private const string NoFilter = "A job, a step or a subscriber has a context, but this process has no filter, so its scoped services "
-        + "do not get the context's values, such as the tenant. Register an IActorsFilter with AddActorsFilter. "
-        + "If your code reads ActorsContext.Current itself, you can ignore this warning.";
+    private const string NoFilter = "This work has a context, but this process has no filter, so its services would lack the context's "
+        + "values, such as the tenant. It waits until you register an IActorsFilter with AddActorsFilter. "
+        + "If your code reads ActorsContext.Current itself, register one that only calls 'proceed'.";
+
+    private static readonly AsyncLocal<IServiceProvider?> Services = new();
+
+    /// <summary>The services of the call that is running; null outside of one.</summary>
+    internal static IServiceProvider? CurrentServices => Services.Value;
+
+    /// <summary>Returns why the services of this process cannot serve a call with the current context, or null.</summary>
+    internal static string? ExplainMissingFilter(IServiceProvider services)
+        => ActorsContext.Current.Count > 0 && !services.GetServices<IActorsFilter>().Any() ? NoFilter : null;
 
     /// <summary>Makes the call's context current, and runs the filters around the code.</summary>
     /// <param name="services">The services of this call.</param>
@@ -18,9 +26,8 @@ internal static class FilteredCalls
     internal static async Task RunAsync(IServiceProvider services, ActorsCall call, Func<Task> code)
     {
         call.Context.Enter();
+        Services.Value = services;
         var filters = services.GetServices<IActorsFilter>();
-        if (call.Context.Count > 0 && !filters.Any()) services.GetRequiredService<SettingsWarnings>().Log(NoFilter);
-
         var outermost = filters.Reverse().Aggregate(code, (inner, filter) => () => RunAsync(filter, call, inner));
         await outermost().ConfigureAwait(false);
     }

@@ -1,33 +1,68 @@
-using System.Collections.Concurrent;
-
 namespace Actors.Jobs;
 
 /// <summary>
-/// The outbox messages of one attempt of a job. If the job forgets to save one, it must not count as succeeded. A cleared context is no
-/// excuse, because a batch also clears it to free memory.
+/// The outbox messages of one job, step, delivery or web request. If that work forgets to save one, it must not count as succeeded. A
+/// cleared context is no excuse, because a batch also clears it to free memory.
 /// </summary>
-internal sealed class UnsavedWork
+internal sealed class UnsavedWork : IDisposable
 {
     private static readonly AsyncLocal<UnsavedWork?> Current = new();
 
-    private readonly ConcurrentQueue<(string Subject, Func<bool> HasSaved)> _messages = [];
+    private readonly Lock _gate = new();
+    private readonly List<Message> _messages = [];
+    private readonly bool _isJob;
+    private bool _hasEnded;
 
-    internal static bool IsInJob => Current.Value is not null;
+    private UnsavedWork(bool isJob) => _isJob = isJob;
+
+    internal static bool IsInJob => Current.Value is { _isJob: true };
+
+    /// <summary>A task that the work has started can outlive it, and its messages then belong to nobody.</summary>
+    public void Dispose()
+    {
+        lock (_gate) _hasEnded = true;
+    }
 
     /// <summary>Applies to the rest of the calling async method.</summary>
-    internal static UnsavedWork Begin() => Current.Value = new UnsavedWork();
+    internal static UnsavedWork Begin(bool isJob = false) => Current.Value = new UnsavedWork(isJob);
 
-    /// <summary>Does nothing outside of a job.</summary>
+    /// <summary>Does nothing outside of such work.</summary>
     /// <param name="subject">Names the message.</param>
-    /// <param name="hasSaved">Whether its context has tried a save since. The job knows of a save that has failed.</param>
-    internal static void Add(string subject, Func<bool> hasSaved) => Current.Value?._messages.Enqueue((subject, hasSaved));
-
-    /// <exception cref="JobFailedException">A message was never saved. Another attempt would only repeat the job's effects.</exception>
-    internal void RequireSaved()
+    /// <param name="settled">Completes when its context tries a save, or rolls back. The work knows of a save that has failed.</param>
+    internal static void Add(string subject, Task settled)
     {
-        if (_messages.FirstOrDefault(message => !message.HasSaved()).Subject is not { } subject) return;
-        throw new JobFailedException(
-            $"The job has returned without saving its outbox message for {subject}. Its other work may be done. "
-            + "Add the message inside ExecuteOnceAsync, which saves it. To drop it, call ChangeTracker.Clear() and then SaveChanges.");
+        if (Current.Value is not { } work) return;
+        lock (work._gate)
+        {
+            work._messages.RemoveAll(message => message.Settled.IsCompleted || message.Settled == settled);
+            if (!work._hasEnded) work._messages.Add(new Message(subject, settled));
+        }
     }
+
+    /// <summary>Returns the error of work that has not saved a message; null if it has saved all.</summary>
+    /// <param name="noun">What the work is, such as "job".</param>
+    internal string? Explain(string noun)
+    {
+        if (ListUnsaved() is not [var first, ..]) return null;
+        return $"The {noun} has returned without saving its outbox message for {first.Subject}. Its other work may be done. "
+            + "Add the message inside ExecuteOnceAsync, which saves it. To drop it, call ChangeTracker.Clear() and then SaveChanges.";
+    }
+
+    /// <summary>Gives the messages that are unsaved now some time. Returns the subject of one that is still unsaved, or null.</summary>
+    internal async Task<string?> FindUnsavedAsync(TimeSpan patience)
+    {
+        var unsaved = ListUnsaved();
+        if (unsaved.Count == 0) return null;
+
+        var settling = Task.WhenAll(unsaved.Select(message => message.Settled));
+        await settling.WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return unsaved.Find(message => !message.Settled.IsCompleted)?.Subject;
+    }
+
+    private List<Message> ListUnsaved()
+    {
+        lock (_gate) return _messages.FindAll(message => !message.Settled.IsCompleted);
+    }
+
+    private sealed record Message(string Subject, Task Settled);
 }

@@ -30,8 +30,8 @@ public sealed record HttpCommand(string Method, string Address, object? Body = n
     public ImmutableDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>
-    /// The header from which the service reads the idempotency key, such as "PayPal-Request-Id". Also set <see cref="KeyLifetime"/>,
-    /// which is six hours for PayPal's orders. Without it, a repeat after more than an hour logs a warning. Default: "Idempotency-Key".
+    /// The header from which the service reads the idempotency key, such as "PayPal-Request-Id". Any other needs <see cref="KeyLifetime"/>,
+    /// which is six hours for PayPal's orders. Default: "Idempotency-Key".
     /// </summary>
     public string KeyHeader { get; init; } = DefaultKeyHeader;
 

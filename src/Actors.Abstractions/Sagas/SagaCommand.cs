@@ -54,9 +54,6 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>The attempt in which the method is called.</summary>
     internal StepInvocation? Invocation { get; init; }
 
-    /// <summary>Gets the cause if the method's result is stored without its fields.</summary>
-    internal Action<Exception>? OnFieldsLeftOut { get; init; }
-
     /// <summary>How many calls of the step a silo makes at once; null if the step sets no limit.</summary>
     internal int? ConcurrencyMax { get; init; }
 

@@ -5,6 +5,7 @@ using Actors.Calls;
 using Actors.Contracts;
 using Actors.Feed;
 using Actors.Hosting;
+using Actors.Jobs;
 using Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -114,8 +115,7 @@ internal sealed class SubscriberService : BackgroundService
             var scope = _scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                var services = scope.ServiceProvider;
-                await FilteredCalls.RunAsync(services, call, () => _handle(services, contexts, cancellationToken)).ConfigureAwait(false);
+                await CallAsync(scope.ServiceProvider, call, contexts).ConfigureAwait(false);
             }
         }
         catch (Exception exception)
@@ -126,5 +126,15 @@ internal sealed class SubscriberService : BackgroundService
         }
 
         await refusals.StoreHandledAsync(escaped: null).ConfigureAwait(false);
+    }
+
+    private async Task CallAsync(IServiceProvider services, ActorsCall call, List<EventContext> contexts)
+    {
+        // The event is not the cause, so it must not become a dead letter.
+        if (FilteredCalls.ExplainMissingFilter(services) is { } missing) throw new OutageException(missing);
+
+        using var work = UnsavedWork.Begin();
+        await FilteredCalls.RunAsync(services, call, () => _handle(services, contexts, call.CancellationToken)).ConfigureAwait(false);
+        if (work.Explain("subscriber") is { } unsaved) throw new InvalidOperationException(unsaved);
     }
 }

@@ -17,6 +17,7 @@ public static class ActorsJobDbContextExtensions
     /// <param name="dropIfEnqueued">Whether the message is dropped if a job has this id and input. Otherwise it is shown as failed.</param>
     /// <returns>The job's id.</returns>
     /// <exception cref="ActorsException">The job is invalid or too large, or this process is a single node without its class.</exception>
+    /// <exception cref="InvalidOperationException">The job has the id of a new row, which is not generated yet.</exception>
     /// <example>
     /// <code>
     /// db.Enqueue(new Letter(user.Email, "Welcome"));

@@ -61,9 +61,8 @@ public static class ActorsOutboxDbContextExtensions
         where TDefinition : SagaDefinition
     {
         var message = Messages.Start(SagaDefinition.NameOf(typeof(TDefinition)), id, ActorsJson.WriteRequest(input), tags, dropIfStarted);
-        var writer = OutboxWriter.Of(context);
-        writer.LostValues.CheckInput(typeof(TDefinition), input);
-        writer.CheckAndAdd(context, message);
+        LostValues.Refuse(input);
+        OutboxWriter.Of(context).CheckAndAdd(context, message);
     }
 
     /// <summary>Starts a saga whose class is not available, such as one that is defined in JSON, when the context is saved.</summary>
@@ -135,9 +134,8 @@ public static class ActorsOutboxDbContextExtensions
         where TDefinition : SagaDefinition
     {
         var message = Messages.Signal(SagaDefinition.NameOf(typeof(TDefinition)), id, name, SagaJson.WriteSignal(payload), dropIfLate);
-        var writer = OutboxWriter.Of(context);
-        writer.LostValues.CheckSignal(payload);
-        writer.CheckAndAdd(context, message);
+        LostValues.RefuseSignal(payload);
+        OutboxWriter.Of(context).CheckAndAdd(context, message);
     }
 
     /// <summary>Sends a signal to a saga whose class is not available when the context is saved.</summary>

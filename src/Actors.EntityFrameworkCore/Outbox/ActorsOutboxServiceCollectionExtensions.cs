@@ -1,5 +1,6 @@
 using Actors.EntityFrameworkCore;
 using Actors.Hosting;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -14,7 +15,8 @@ public static class ActorsOutboxServiceCollectionExtensions
     /// <summary>
     /// Lets a context start, signal and cancel sagas and send commands, and delivers those messages after their commit. Also adds
     /// <see cref="Outbox{TContext}"/>, and a health check that is degraded while a message fails. Needs <c>AddActorsServer</c> or
-    /// <c>AddActorsClient</c>, and <c>AddActorsOutbox</c> on the context's model.
+    /// <c>AddActorsClient</c>, and <c>AddActorsOutbox</c> on the context's model. A web request that would succeed with an unsaved message
+    /// then fails.
     /// </summary>
     /// <example>
     /// <code>
@@ -47,6 +49,7 @@ public static class ActorsOutboxServiceCollectionExtensions
         services.TryAddSingleton(TimeProvider.System);
         services.AddMetrics();
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(OutboxOptions<>)));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, RequestGuard>());
         var builder = DbContextOutbox.Add<TContext>(services);
         services.AddSingleton(provider => OutboxOf(provider).CreateOutbox<TContext>());
 

@@ -13,6 +13,7 @@ namespace Actors.EntityFrameworkCore;
 internal sealed class DbContextOutbox : IDisposable
 {
     private readonly IServiceProvider _services;
+    private readonly DbContextSource _source;
     private readonly MessageCipher _cipher;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -21,14 +22,18 @@ internal sealed class DbContextOutbox : IDisposable
     private DbContextOutbox(IServiceProvider services, DbContextSource source)
     {
         _services = services;
+        _source = source;
         _time = services.GetRequiredService<TimeProvider>();
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
-        _cipher = new MessageCipher(services, _logger);
+        _cipher = new MessageCipher(new SecretKeys(services));
         _relay = new Lazy<OutboxRelay>(CreateRelay);
         ContextType = source.Type;
         Shards = source.HasTenants ? new TenantShards(source, _time, _logger) : new SingleShard(source, _logger);
         Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), ContextType.Name, () => Shards.Status, _time);
-        Writer = new OutboxWriter(Shards, _cipher, _time, services.GetService<ILocalTargets>, _logger);
+        Writer = new OutboxWriter(Shards, _cipher, _time, services.GetService<ILocalTargets>, _logger)
+        {
+            IsInTestHost = HostKinds.Of(services) == HostKind.Test,
+        };
         Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher()];
     }
 
@@ -97,7 +102,19 @@ internal sealed class DbContextOutbox : IDisposable
         courier.FailureStored += () => FailureStored?.Invoke();
         _cipher.RequireValidKeys();
         RunningOutboxes.Add(this);
-        return new OutboxRelay(Shards, courier, _time, _logger);
+        return new OutboxRelay(Shards, courier, RequireUsable, _time, _logger);
+    }
+
+    /// <summary>The context of a tenant is checked at its first message.</summary>
+    private void RequireUsable()
+    {
+        Shards.RequireUsable();
+        if (_source.HasTenants) return;
+        _source.Use(context =>
+        {
+            Writer.RequireOrder(context);
+            return true;
+        });
     }
 
     private sealed record Key(Type ContextType);

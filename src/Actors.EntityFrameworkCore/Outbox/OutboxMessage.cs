@@ -117,6 +117,14 @@ public class OutboxMessage
     /// <summary>Names a cumulative message in a sentence.</summary>
     internal string Subject => IsJob ? $"the job '{Definition}'" : $"the command '{Name}' to {Target}";
 
+    /// <summary>Names any message after "the message for".</summary>
+    internal string Title => Type switch
+    {
+        MessageType.CancelJob => $"the cancellation of the job '{Definition}/{Key}'",
+        _ when IsJob => Subject,
+        _ => Target,
+    };
+
     /// <summary>Names the target in the log, with the tenant and the context if there are any.</summary>
     internal string Description => (Tenant, Context.Count) switch
     {

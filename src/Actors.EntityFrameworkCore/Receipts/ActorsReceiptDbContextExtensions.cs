@@ -16,13 +16,15 @@ public static class ActorsReceiptDbContextExtensions
     /// Executes the work of a step or of its undo and saves the context, or returns the result of the first time. If an undo finds
     /// no receipt of a step in doubt, the saga first repeats that step.
     /// </summary>
-    /// <typeparam name="TResult">The step's result. It is stored as JSON.</typeparam>
+    /// <typeparam name="TResult">The step's result. It is stored as JSON, and encrypted if it has a secret.</typeparam>
     /// <param name="context">A context without a transaction and without unsaved changes.</param>
     /// <param name="invocation">The <c>Invocation</c> of the saga's context.</param>
     /// <param name="work">Makes the changes. To refuse, it throws <see cref="StepRefusedException"/>. Any exception rolls back.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <exception cref="StepRefusedException">The work has refused, or the step was undone (<c>step-undone</c>).</exception>
-    /// <exception cref="InvalidOperationException">It was already called for this database in this attempt.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// It was already called for this database in this attempt, or the result has the id of a row that the work has not saved.
+    /// </exception>
     public static Task<TResult> ExecuteOnceAsync<TResult>(
         this DbContext context, StepInvocation invocation, Func<Task<TResult>> work, CancellationToken cancellationToken = default)
     {

@@ -12,8 +12,7 @@ namespace Actors.EntityFrameworkCore;
 internal sealed partial class ReceiptTransaction(
     IDbContextTransaction transaction, ReceiptTable receipts, string id, bool isNew, CancellationToken cancellationToken) : ILockedReceipts
 {
-    internal const string LogCategory = "Actors.EntityFrameworkCore.Receipts";
-
+    private const string LogCategory = "Actors.EntityFrameworkCore.Receipts";
     private const string BeforeWork = "actors_before_work";
 
     public bool IsNew => isNew;

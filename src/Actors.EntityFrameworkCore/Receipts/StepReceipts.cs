@@ -44,6 +44,17 @@ internal sealed class StepReceipts(
             : null;
     }
 
+    private static void RequireIds(object result, NewRows rows)
+    {
+        foreach (var value in UnsetValue.FindInJson(ActorsJson.WriteRequest(result)))
+        {
+            if (rows.FindKeyOf(result, value) is not { } key) continue;
+            throw new InvalidOperationException(
+                $"The result of ExecuteOnceAsync has a 0 or an empty GUID in {value.Description}, and was made before {key} was generated. "
+                + "So its work was rolled back. Call SaveChangesAsync inside the work, before you make the result.");
+        }
+    }
+
     private static TResult Read<TResult>(string json) => json == NoResult ? default! : StoredJson.Default.Read<TResult>(json);
 
     private async Task<TResult> ExecuteAsync<TResult>(Func<Task<TResult>> work)
@@ -56,7 +67,8 @@ internal sealed class StepReceipts(
 
         // The first attempt gets what a repeat would get.
         var stored = Read<TResult>(json);
-        await locked.CommitAsync(RecordedResponse.OfJson(200, json)).ConfigureAwait(false);
+        var text = ReceiptCipher.Encrypt(context, invocation.IdempotencyKey, json);
+        await locked.CommitAsync(RecordedResponse.OfJson(200, text)).ConfigureAwait(false);
         return stored;
     }
 
@@ -64,7 +76,7 @@ internal sealed class StepReceipts(
     {
         var first = await locked.ReadResponseAsync().ConfigureAwait(false);
         var text = Encoding.UTF8.GetString(first.Body);
-        if (first.IsSuccess) return Read<TResult>(text);
+        if (first.IsSuccess) return Read<TResult>(ReceiptCipher.Decrypt(context, invocation.IdempotencyKey, text));
 
         var refusal = JsonSerializer.Deserialize<Problem>(text, JsonSerializerOptions.Web)!;
         throw new StepRefusedException(refusal.Code, refusal.Detail);
@@ -109,9 +121,11 @@ internal sealed class StepReceipts(
     private async Task<TResult> SaveAsync<TResult>(Func<Task<TResult>> work)
     {
         var result = await work().ConfigureAwait(false);
-        var early = EarlyResult.Find(context, result);
+        var rows = result is null ? null : new NewRows(context);
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-        early?.ReportIfUnchanged(context, result!, invocation.IdempotencyKey);
+
+        // Only now, because a result that holds the row itself gets its id from the save.
+        if (result is not null) RequireIds(result, rows!);
         return result;
     }
 

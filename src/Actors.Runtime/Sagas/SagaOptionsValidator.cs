@@ -16,35 +16,36 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
             .Range(nameof(options.ConcurrencyMax), options.ConcurrencyMax, 1, HttpCommandRules.ConcurrencyMax)
             .Range(nameof(options.WaitPeriod), options.WaitPeriod, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         OutboundOptionsValidator.RequireHosts(check, nameof(options.FinalConflictHosts), options.FinalConflictHosts);
-        WarnOfSpellings(options.Secrets);
         foreach (var warning in registry.Warnings) warnings.Log(warning);
-        List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults, .. CheckKeySecret(options.KeySecret)];
+        List<string> wrong =
+            [.. check.Result().Failures ?? [], .. registry.Faults, .. CheckKeySecret(options.KeySecret), .. CheckSpellings(options.Secrets)];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }
 
-    private string[] CheckKeySecret(string? secret)
-    {
-        if (string.IsNullOrEmpty(secret)) return [];
-        foreach (var warning in registry.Plans.Select(one => DerivedNonces.FindWarning(one.Plan, secret)).OfType<string>())
-        {
-            warnings.Log(warning);
-        }
-
-        if (secret.Length >= DerivedNonces.SecretLengthMin) return [];
-        var rule = $"Use at least {DerivedNonces.SecretLengthMin} characters.";
-        return [$"Actors:Sagas:KeySecret (Actors__Sagas__KeySecret) is too short. {rule}"];
-    }
-
-    /// <summary>This is no error, because earlier releases read the two names as two secrets.</summary>
-    private void WarnOfSpellings(IDictionary<string, string> secrets)
+    private static IEnumerable<string> CheckSpellings(IDictionary<string, string> secrets)
     {
         foreach (var (name, value) in secrets)
         {
             var other = SettingNames.Underscore(name);
             if (!secrets.TryGetValue(other, out var otherValue) || otherValue == value) continue;
-            warnings.Log(
-                $"Actors:Sagas:Secrets:{name} and Actors:Sagas:Secrets:{other} have different values. "
-                + $"{{{{secrets.{name}}}}} gets the first. If they are one secret, remove one of them.");
+            yield return $"Actors:Sagas:Secrets:{name} and Actors:Sagas:Secrets:{other} have different values. "
+                + "If they are one secret, remove one of them. Otherwise rename one.";
+        }
+    }
+
+    private IEnumerable<string> CheckKeySecret(string? secret)
+    {
+        if (string.IsNullOrEmpty(secret)) yield break;
+        if (secret.Length < DerivedNonces.SecretLengthMin)
+        {
+            var rule = $"Use at least {DerivedNonces.SecretLengthMin} characters.";
+            yield return $"Actors:Sagas:KeySecret (Actors__Sagas__KeySecret) is too short. {rule}";
+        }
+
+        // Only the newest version starts sagas.
+        foreach (var name in registry.Names)
+        {
+            if (DerivedNonces.Validate(registry.Newest(name)!.Plan, secret) is { } fault) yield return fault;
         }
     }
 }

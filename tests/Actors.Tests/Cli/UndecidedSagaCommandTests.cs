@@ -1,6 +1,8 @@
 using Actors.Sagas;
 using Actors.Tests.Sagas;
 using Actors.Tests.Security;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Actors.Tests.Cli;
 
@@ -58,10 +60,13 @@ public sealed class UndecidedSagaCommandTests(UndecidedSagas sagas) : IClassFixt
     public async Task Define_shows_the_warnings_about_a_definition()
     {
         await using var node = new GuardedSagaNode();
-        await node.InitializeAsync(_ => { }, silo => silo.Configuration["Actors:Sagas:KeySecret"] = new string('s', 32));
+        await node.InitializeAsync(_ => { }, _ => { });
+        var document = $$$"""{"input":{},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{sagas.Host.Service}}}/pay"}}]}""";
+        await node.Host.Client.Sagas.DefineAsync("short-lived", 1, document, Cancel);
+        node.Host.Services.GetRequiredService<IOptions<SagaOptions>>().Value.KeySecret = new string('s', 32);
 
-        var output = await RunAsync(node, $$$"""
-            echo '{"input":{},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{sagas.Host.Service}}}/pay"}}]}' > pay.json
+        var output = await RunAsync(node, $"""
+            echo '{document}' > pay.json
             actors saga define short-lived 1 pay.json >/dev/null; echo "define: $?"
             """);
 

@@ -91,6 +91,7 @@ public abstract class BooksHost : SharedHost
             .Services
             .AddPooledDbContextFactory<Books>(_useDatabase)
             .AddActorsOutbox<Books>()
+            .AddActorsFilter<EmptyFilter>()
             .AddSubscriber<Copier>("copier", options => options.On<Journal, Appended>().KeyPrefix = "copied"));
     }
 }

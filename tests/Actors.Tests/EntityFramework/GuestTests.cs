@@ -2,6 +2,7 @@ using Actors.EntityFrameworkCore;
 using Actors.Hosting;
 using Actors.Sagas;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -84,38 +85,6 @@ public sealed class GuestTests(SqliteBooks app)
         Assert.Empty(WarningsOf(instance));
     }
 
-    [Theory]
-    [InlineData("id", true)]
-    [InlineData("record", true)]
-    [InlineData("text", true)]
-    [InlineData("saved id", false)]
-    [InlineData("row", false)]
-    [InlineData("other number", false)]
-    public async Task A_result_with_an_id_that_is_not_generated_yet_is_reported(string result, bool isReported)
-    {
-        using var instance = NewInstance("plain");
-        await using var scope = instance.Services.CreateAsyncScope();
-        var books = scope.ServiceProvider.GetRequiredService<Books>();
-
-        await books.ExecuteOnceAsync(Step($"generated {result}"), () => Task.FromResult(Work()), Cancel);
-
-        Assert.Equal(isReported, WarningsOf(instance).Any(warning => warning.Contains("Line.Id", StringComparison.Ordinal)));
-
-        object Work()
-        {
-            var line = books.Lines.Add(new Line { Text = result }).Entity;
-            if (result == "saved id") books.SaveChanges();
-            return result switch
-            {
-                "record" => new { Number = line.Id, Count = 1 },
-                "text" => $"lines/{line.Id}",
-                "row" => new { Line = line, Count = 0 },
-                "other number" => 10.05,
-                _ => line.Id,
-            };
-        }
-    }
-
     [Fact]
     public async Task A_context_that_needs_a_tenant_stops_the_start_with_the_remedy()
     {
@@ -125,6 +94,20 @@ public sealed class GuestTests(SqliteBooks app)
 
         Assert.Contains("No tenant was resolved.", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("UseTenants", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Options_that_were_built_by_hand_stop_the_start_outside_of_a_test()
+    {
+        var configuration = new ConfigurationBuilder().AddCommandLine(["environment=Production"]).Build();
+        var options = new DbContextOptionsBuilder().UseNpgsql("Host=127.0.0.1").Options;
+        using var instance = app.NewInstance(
+            services => services.AddSingleton<IConfiguration>(configuration).AddActorsOutbox<Books>().AddScoped(_ => new Books(options)));
+        var relay = instance.Services.GetServices<IHostedService>().OfType<OutboxRelay>().Single();
+
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => relay.StartingAsync(Cancel));
+
+        Assert.Contains("AddDbContext", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -4,7 +4,6 @@ using Actors.Entities;
 using Actors.Sagas;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using NodaTime;
 
 namespace Actors.Tests.EntityFramework;
@@ -18,7 +17,7 @@ public sealed class LostValueTests : IDisposable
 
     public LostValueTests()
     {
-        var services = new ServiceCollection().AddLogging(logging => logging.AddFakeLogging().SetMinimumLevel(LogLevel.Warning));
+        var services = new ServiceCollection().AddLogging();
         services.AddDbContext<Books>(options => options.UseSqlite("Data Source=:memory:")).AddActorsOutbox<Books>();
         _services = services.BuildServiceProvider();
         _scope = _services.CreateScope();
@@ -48,25 +47,17 @@ public sealed class LostValueTests : IDisposable
         _books.SendCommand("untyped", new Count(Other: new { Amount = 7 }));
         _books.StartSaga<Sum>("id", new Dictionary<string, object> { ["amount"] = "7" });
         _books.SignalSaga<Sum>("id", "counted", new { Amount = "7" });
+        _books.SignalSaga<Sum>("id", "paired", (Amount: 7, Unit: "kg"));
 
-        Assert.Equal(5, _books.ChangeTracker.Entries().Count());
-        Assert.Empty(FindWarnings());
+        Assert.Equal(6, _books.ChangeTracker.Entries().Count());
     }
 
     [Fact]
-    public void A_value_that_the_saga_may_never_read_is_added_with_one_warning_for_its_type()
+    public void A_signal_or_an_input_of_another_type_that_loses_a_value_is_refused()
     {
-        _books.SignalSaga<Sum>("a", "counted", new Total(7));
-        _books.SignalSaga<Sum>("b", "counted", new Total(7));
-        _books.StartSaga<Sum>("c", new { Amount = BigInteger.One });
-
-        Assert.Equal(3, _books.ChangeTracker.Entries().Count());
-        Assert.Equal(2, FindWarnings().Count());
+        AssertRefused(() => _books.SignalSaga<Sum>("a", "counted", new Total(7)));
+        AssertRefused(() => _books.StartSaga<Sum>("c", new { Amount = BigInteger.One }));
     }
-
-    private IEnumerable<string> FindWarnings() => _services.GetFakeLogCollector().GetSnapshot()
-        .Select(line => line.Message)
-        .Where(message => message.Contains(nameof(JsonConvertersAttribute), StringComparison.Ordinal));
 
     private void AssertRefused(Action add)
     {

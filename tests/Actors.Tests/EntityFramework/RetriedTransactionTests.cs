@@ -198,13 +198,13 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
     [Theory]
     [InlineData("committed")]
     [InlineData("committed-in-scope")]
-    public async Task A_retry_that_goes_on_after_a_known_commit_loses_no_equal_command(string id)
+    public async Task A_retry_after_a_known_commit_does_not_send_its_command_again(string id)
     {
         using var instance = app.NewInstance();
         await using var books = NewContext(instance);
         var sent = 0;
 
-        await books.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var working = books.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
             using (var ambient = id == "committed" ? null : new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
             {
@@ -215,10 +215,10 @@ public sealed class RetriedTransactionTests(PostgresBooks app)
 
             if (++sent == 1) throw new TimeoutException();
         });
-        await app.Host.SettleAsync(cancellationToken: Cancel);
 
-        Assert.Equal(["a", "a"], await app.EntriesAsync(id));
-        Assert.Single(instance.Services.GetFakeLogCollector().GetSnapshot(), line => line.Message.Contains("after its commit"));
+        Assert.Contains("after its commit", (await Assert.ThrowsAsync<InvalidOperationException>(() => working)).Message);
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+        Assert.Equal(["a"], await app.EntriesAsync(id));
     }
 
     private static Books NewContext(IHost instance) => ActivatorUtilities.CreateInstance<Books>(instance.Services);

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Actors.EntityFrameworkCore;
 using Actors.Hosting;
 using Actors.Jobs;
+using Actors.Sagas;
 using Actors.Storage;
 using Actors.Testing;
 using Microsoft.EntityFrameworkCore;
@@ -12,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Actors.Tests.EntityFramework;
 
-/// <summary>Messages with a secret, in a process that has a key.</summary>
+/// <summary>Messages and receipts with a secret.</summary>
 [Collection(nameof(SqliteBooks))]
 public sealed class SecretMessageTests(SqliteBooks app)
 {
@@ -90,14 +91,47 @@ public sealed class SecretMessageTests(SqliteBooks app)
     }
 
     [Fact]
-    public async Task A_process_without_a_key_warns_once()
+    public async Task A_deployment_without_a_key_writes_no_secret()
     {
         using var instance = NewInstance(await CreateDatabaseAsync());
+        await using var books = ActivatorUtilities.CreateInstance<Books>(instance.Services);
 
-        await OutboxSpec.SaveAsync(instance, books => books.SendCommand("clear", new Whisper(Link)));
-        await OutboxSpec.SaveAsync(instance, books => books.SendCommand("clear", new Whisper(Link)));
+        var message = Assert.Throws<ActorsSetupException>(() => books.SendCommand("clear", new Whisper(Link)));
+        var receipt = await Assert.ThrowsAsync<ActorsSetupException>(() => ConfirmAsync(instance));
 
-        Assert.Contains("Actors:Storage:SecretKeys", Assert.Single(GuestTests.WarningsOf(instance)), StringComparison.Ordinal);
+        Assert.All([message, receipt], refusal => Assert.Contains("Actors:Storage:SecretKeys", refusal.Message, StringComparison.Ordinal));
+        Assert.Equal(0, await books.SaveChangesAsync(Cancel));
+        Assert.Empty(await ReceiptsAsync(instance));
+    }
+
+    [Fact]
+    public async Task A_receipt_is_encrypted_and_a_repeat_needs_its_key()
+    {
+        var database = await CreateDatabaseAsync();
+        using var first = NewInstance(database, Key);
+        using var stranger = NewInstance(database, NewKey());
+        using var rotated = NewInstance(database, NewKey(), Key);
+
+        await ConfirmAsync(first);
+
+        Assert.DoesNotContain("shop.example", Assert.Single(await ReceiptsAsync(first)), StringComparison.Ordinal);
+        Assert.Equal(Link, (await ConfirmAsync(rotated, "another link")).Link);
+        await Assert.ThrowsAsync<ActorsSetupException>(() => ConfirmAsync(stranger));
+    }
+
+    [Fact]
+    public async Task Development_needs_no_key_and_its_clear_receipt_opens_with_one()
+    {
+        var database = await CreateDatabaseAsync();
+        using var development = NewInstance(database);
+        using var keyed = NewInstance(database, Key);
+        development.Services.GetRequiredService<IHostEnvironment>().EnvironmentName = Environments.Development;
+
+        await OutboxSpec.SaveAsync(development, books => books.SendCommand("clear", new Whisper(Link)));
+        await ConfirmAsync(development);
+
+        Assert.Empty(GuestTests.WarningsOf(development));
+        Assert.Equal(Link, (await ConfirmAsync(keyed, "another link")).Link);
     }
 
     [Fact]
@@ -109,6 +143,19 @@ public sealed class SecretMessageTests(SqliteBooks app)
 
         Assert.Contains("32 bytes in base64", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", refusal.ToString(), StringComparison.Ordinal);
+    }
+
+    private static async Task<Confirmation> ConfirmAsync(IHost instance, string link = Link)
+    {
+        await using var books = ActivatorUtilities.CreateInstance<Books>(instance.Services);
+        var step = new StepInvocation { IdempotencyKey = "confirm" };
+        return await books.ExecuteOnceAsync(step, () => Task.FromResult(new Confirmation(link)), Cancel);
+    }
+
+    private static async Task<List<string>> ReceiptsAsync(IHost instance)
+    {
+        await using var books = ActivatorUtilities.CreateInstance<Books>(instance.Services);
+        return await books.Set<ActorsReceipt>().Select(row => EF.Property<string>(row, "response")).ToListAsync(Cancel);
     }
 
     private static string NewKey() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
@@ -124,6 +171,7 @@ public sealed class SecretMessageTests(SqliteBooks app)
     {
         var settings = keys.Select((key, index) => KeyValuePair.Create($"Actors:Storage:SecretKeys:{index}", (string?)key));
         var configuration = new ConfigurationBuilder().AddInMemoryCollection(settings).Build();
+        configuration[HostDefaults.EnvironmentKey] = Environments.Production;
         return app.NewInstance(
             services => services.AddSingleton<IConfiguration>(configuration).AddActorsOutbox<Books>().AddDbContext<Books>(database));
     }

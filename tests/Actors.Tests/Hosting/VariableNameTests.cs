@@ -67,16 +67,14 @@ public sealed partial class VariableNameTests
         Assert.DoesNotContain("canary", fault, StringComparison.Ordinal);
     }
 
-    // They can be two secrets.
     [Fact]
-    public async Task Two_spellings_of_a_secret_with_different_values_get_a_warning()
+    public async Task Two_spellings_of_a_secret_with_different_values_stop_the_start()
     {
         await using var settings = await TestSettings.CheckAsync(
             "Actors:Sagas:Secrets:api-key=canary", "Actors:Sagas:Secrets:api_key=other");
 
-        Assert.Empty(settings.Faults);
-        Assert.Contains("{{secrets.api-key}}", Assert.Single(settings.Warnings), StringComparison.Ordinal);
-        Assert.DoesNotContain("canary", settings.Warnings[0], StringComparison.Ordinal);
+        Assert.Contains("Secrets:api_key", Assert.Single(settings.Faults), StringComparison.Ordinal);
+        Assert.DoesNotContain("canary", settings.Faults[0], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -9,11 +9,10 @@ using Actors.Tests.Sagas;
 using Actors.Tests.Support;
 using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Sends;
 
-/// <summary>A handler enqueues a job. The host has no filter.</summary>
+/// <summary>A handler enqueues a job.</summary>
 public sealed class EnqueueTests(EnqueueTests.Node node) : IClassFixture<EnqueueTests.Node>
 {
     private ActorsTestHost Host => node.Host;
@@ -111,17 +110,6 @@ public sealed class EnqueueTests(EnqueueTests.Node node) : IClassFixture<Enqueue
         Assert.Throws<RecordFaultException>(() => RowFormats.Unwrap(row, latestFormat: 5));
     }
 
-    [Fact]
-    public async Task Work_with_a_context_warns_once_that_there_is_no_filter()
-    {
-        foreach (var tenant in new[] { "acme", "globex" })
-        {
-            using (ActorsContext.Set("tenant", tenant)) await PrintAsync("unfiltered", new Print());
-        }
-
-        Assert.Single(node.Log.Entries, entry => entry.Text.Contains("AddActorsFilter", StringComparison.Ordinal));
-    }
-
     private async Task PrintAsync(string printer, Print print)
     {
         await Host.Client.Entities.Get<Printer>(printer).ExecuteAsync(print, cancellationToken: Cancel);
@@ -138,10 +126,8 @@ public sealed class EnqueueTests(EnqueueTests.Node node) : IClassFixture<Enqueue
     {
         internal ConcurrentQueue<Run> Runs { get; } = [];
 
-        internal JobHost.ScopedLog Log { get; } = new();
-
         protected override Task<ActorsTestHost> StartAsync() => ActorsTestHost.StartAsync(
-            actors => actors.AddEntity<Printer>().AddJob<PrintPage>().Services.AddSingleton(Runs).AddSingleton<ILoggerProvider>(Log));
+            actors => actors.AddEntity<Printer>().AddJob<PrintPage>().Services.AddSingleton(Runs).AddActorsFilter<EmptyFilter>());
     }
 
     internal sealed record Run(string Printer, string? Tenant);

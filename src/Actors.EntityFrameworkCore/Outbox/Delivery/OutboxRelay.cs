@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Runs a <see cref="ShardRelay"/> for each table of an outbox, while the host runs.</summary>
-internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, TimeProvider time, ILogger logger)
+internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, Action requireUsable, TimeProvider time, ILogger logger)
     : IHostedLifecycleService, IPendingWork, IDisposable
 {
     internal static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(2);
@@ -20,7 +20,7 @@ internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, T
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        shards.RequireUsable();
+        requireUsable();
         return Task.CompletedTask;
     }
 

@@ -58,6 +58,10 @@ internal sealed class StrategyRuns
         + "EF Core has run the work again, and this run is not known to be the same, so it was stopped. Read your rows: if they have "
         + "the change, it is delivered once. Otherwise repeat the work.");
 
+    private static InvalidOperationException Committed(OutboxMessage message) => new(
+        $"EF Core has run the work again although it failed after its commit, so {message.Subject} would be sent twice. "
+        + "This run was stopped, and the first message is delivered. Let the commit be the last thing that the delegate does.");
+
     private void Enter(int number)
     {
         // The application uses the strategy for other work.
@@ -83,7 +87,9 @@ internal sealed class StrategyRuns
             if (leftOver.HasSameData(message)) return Admission.AlreadyInContext;
         }
 
-        var admission = _earlier.HasCommitted(message) ? Admission.EqualsCommitted : Admission.New;
+        if (message.IsCumulative && _earlier.HasCommitted(message)) throw Committed(message);
+
+        var admission = Admission.New;
         if (_earlier.FindInDoubt(message, _current.Positions) is { } repeated)
         {
             message.Repeat(repeated);
@@ -139,8 +145,5 @@ internal enum Admission
     /// <summary>It has the id of a message whose commit is in doubt.</summary>
     Repeat = 1,
 
-    /// <summary>It equals a message that is known to be committed. The application may mean a second one.</summary>
-    EqualsCommitted = 2,
-
-    AlreadyInContext = 3,
+    AlreadyInContext = 2,
 }

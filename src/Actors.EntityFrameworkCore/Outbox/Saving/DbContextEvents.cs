@@ -26,6 +26,7 @@ internal sealed class DbContextEvents : IObserver<KeyValuePair<string, object?>>
         [CoreEventId.OptimisticConcurrencyException.Name!] = (messages, _) => messages.EndSave(),
         [RelationalEventId.TransactionCommitting.Name!] = (messages, data) => messages.BeginCommit(IdOf(data)),
         [RelationalEventId.TransactionCommitted.Name!] = (messages, data) => messages.Uncommitted.CompleteCommit(IdOf(data)),
+        [RelationalEventId.TransactionRolledBack.Name!] = (messages, _) => messages.Untried.Settle(),
         [RelationalEventId.TransactionError.Name!] = (messages, data) => messages.Uncommitted.Fail((TransactionErrorEventData)data),
     };
 

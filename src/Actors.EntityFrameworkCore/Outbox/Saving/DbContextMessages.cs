@@ -50,6 +50,7 @@ internal sealed class DbContextMessages(DbContext context, UntriedMessages untri
 
     internal void BeginCommit(Guid transaction)
     {
+        Unsaved.RequireWritten();
         if (_phase == SavePhase.Writing) _phase = SavePhase.Committing;
         Uncommitted.BeginCommit(transaction);
     }

@@ -21,10 +21,8 @@ internal sealed partial class OutboxWriter(
     private static readonly OutboxWriter OfUnitTests =
         new(shards: null, cipher: null, TimeProvider.System, () => null, NullLogger.Instance);
 
-    private int _hasWarnedOfOrder;
-
-    /// <summary>Checks the inputs and signals of sagas.</summary>
-    internal LostValues LostValues { get; } = new(logger);
+    /// <summary>Whether this is a test host, whose contexts may have options that were built by hand.</summary>
+    internal bool IsInTestHost { get; init; }
 
     internal DateTimeOffset Now => time.GetUtcNow();
 
@@ -38,7 +36,7 @@ internal sealed partial class OutboxWriter(
 
         if (FindWithoutInterceptors(context)?.Writer is { } writer)
         {
-            writer.WarnOfOrder(context);
+            writer.RequireOrder(context);
             return writer;
         }
 
@@ -75,11 +73,12 @@ internal sealed partial class OutboxWriter(
         // Without the interceptors, a retry cannot be compared with the failed run.
         if (!hasGuard) StrategyRuns.NoteOtherWrite();
         var admission = StrategyRuns.Admit(message, unsaved.IsUnsaved);
-        if (admission == Admission.AlreadyInContext || !unsaved.Add(message)) return;
-        if (admission == Admission.EqualsCommitted) LogRepeatAfterCommit(logger, message.Target);
-        if (admission == Admission.Repeat) LogRepeat(logger, message.Id, message.Target);
+        if (admission == Admission.AlreadyInContext) return;
 
         cipher?.Encrypt(message);
+        if (!unsaved.Add(message)) return;
+        if (admission == Admission.Repeat) LogRepeat(logger, message.Id, message.Target);
+
         var entry = context.Add(message);
         var isInMemory = IsForUnitTest || shard?.Database.Reach == DatabaseReach.InMemory;
         if (entry.Property(added => added.Sequence).IsTemporary || isInMemory) return;
@@ -88,6 +87,19 @@ internal sealed partial class OutboxWriter(
         throw new ActorsSetupException(
             "The database must count up the column 'sequence' of the outbox, or messages lose their order. With UseHiLo, add "
             + "modelBuilder.Entity<OutboxMessage>().Property<long>(\"Sequence\").UseIdentityColumn().");
+    }
+
+    /// <summary>Without the interceptors, messages keep their order only in a database that has one writer at a time.</summary>
+    /// <exception cref="ActorsSetupException">The messages of the context could be delivered in another order.</exception>
+    internal void RequireOrder(DbContext context)
+    {
+        if (IsInTestHost || FindGuard(context) is not null) return;
+        if (Providers.Of(context) is Provider.Sqlite or Provider.InMemory) return;
+
+        var name = context.GetType().Name;
+        throw new ActorsSetupException(
+            $"The options of this {name} were built by hand, so its messages could be delivered in another order. Register it with "
+            + $"AddDbContext, AddDbContextFactory or their pooled forms, and pass the DbContextOptions<{name}> of its constructor on.");
     }
 
     private static CoreOptionsExtension? OptionsOf(DbContext context)
@@ -123,26 +135,8 @@ internal sealed partial class OutboxWriter(
         _ => targets.CheckCommand(message.Kind[EntityAttribute.KindPrefix.Length..], message.Name, message.Body),
     };
 
-    private void WarnOfOrder(DbContext context)
-    {
-        if (Providers.Of(context) is Provider.Sqlite or Provider.InMemory) return;
-        if (Interlocked.Exchange(ref _hasWarnedOfOrder, 1) == 0) LogUnordered(logger, context.GetType().Name);
-    }
-
     [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The options of a {Context} were built by hand, so its concurrent saves to one row can be delivered in another order. "
-            + "Outside of tests, register it with AddDbContext, and pass the options of its constructor to DbContext.")]
-    private static partial void LogUnordered(ILogger logger, string context);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "An execution strategy runs a delegate again that has failed after its commit, so {Target} gets the same message "
-            + "twice. If that is not meant, let the commit be the last thing that the delegate does.")]
-    private static partial void LogRepeatAfterCommit(ILogger logger, string target);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
+        Level = LogLevel.Information,
         Message = "An execution strategy runs a delegate again whose commit has got no reply. Its outbox message {MessageId} to {Target} "
             + "counts as a repeat, and takes effect once, even if both runs are committed.")]
     private static partial void LogRepeat(ILogger logger, Guid messageId, string target);

@@ -1,4 +1,3 @@
-using Actors.Jobs;
 using Microsoft.EntityFrameworkCore;
 
 namespace Actors.EntityFrameworkCore;
@@ -12,6 +11,7 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
     private readonly List<OutboxMessage> _all = [];
     private readonly Dictionary<string, OutboxMessage> _lastOfTargets = [];
     private readonly Dictionary<(string Address, string Name), (OutboxMessage Message, Run Run)> _lastOfNames = [];
+    private readonly EarlyMessages _early = new(context);
     private int _endedSaves;
     private int? _countAtSave;
 
@@ -23,17 +23,17 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
         + "twice. Call ChangeTracker.Clear() before you repeat the work, or repeat only SaveChanges.");
 
     /// <summary>Call it before a message is added to the context. Returns false if the context has it already.</summary>
-    /// <exception cref="InvalidOperationException">The message is left from failed work, or its job is already cancelled.</exception>
+    /// <exception cref="InvalidOperationException">The message lacks an id, is left from failed work, or is cancelled.</exception>
     internal bool Add(OutboxMessage message)
     {
+        _early.Check(message);
         var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
         if (!message.IsMerged && IsLeftFromFailedWork(message, run)) return false;
         if (message is { IsJob: true, IsMerged: false }) RequireNotCancelled(message);
         if (message.Type == MessageType.CancelJob) RemoveJob(message.Target);
 
         _all.Add(message);
-        UnsavedWork.Add(NameOf(message), () => _endedSaves > run.Save);
-        untried.Add(NameOf(message));
+        untried.Add(message.Title);
         _lastOfNames[(message.Address, message.Name)] = (message, run);
         Order(message);
 
@@ -65,11 +65,17 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
 
     internal bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
 
-    private static string NameOf(OutboxMessage message)
+    /// <summary>Call it before a commit. A message that an interceptor has added is untried, but has its number once it is written.</summary>
+    /// <exception cref="InvalidOperationException">The commit would lack a message.</exception>
+    internal void RequireWritten()
     {
-        if (message.Type == MessageType.CancelJob) return $"the cancellation of the job '{message.Definition}/{message.Key}'";
-        return message.IsJob ? message.Subject : message.Target;
+        if (!untried.HasAny || _all.Find(IsUnwritten) is not { } message) return;
+        throw new InvalidOperationException(
+            $"The transaction would be committed without its outbox message for {message.Title}, so it was not committed. "
+            + "Call SaveChanges after you add the message, and before the commit.");
     }
+
+    private bool IsUnwritten(OutboxMessage message) => IsUnsaved(message) && context.Entry(message).Property(row => row.Sequence).IsTemporary;
 
     /// <summary>A job that is due would run before its cancellation arrives.</summary>
     private void RemoveJob(string target)
@@ -121,6 +127,7 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
 
         // The application can have accepted the changes of an earlier save by itself.
         ForgetSaved();
+        _early.CheckAll();
         _countAtSave = _all.Count;
     }
 

@@ -1,17 +1,22 @@
+using Actors.Jobs;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
-/// Counts the messages of one <see cref="DbContext"/> that no save has tried, and logs them if its use ends. A pool raises no event when
-/// it takes a context back, so that end is noticed at the context's next use.
+/// Counts the messages of one <see cref="DbContext"/> that no save has tried, and tells the job, step, subscriber or request of them. Other
+/// code has no result to fail, so they are also logged when the context's use ends. A pool raises no event when it takes a context back, so
+/// that end is noticed at the context's next use.
 /// </summary>
 internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
 {
     private string? _first;
     private int _count;
     private DbContextId _use;
+    private TaskCompletionSource? _settled;
+
+    internal bool HasAny => _count > 0;
 
     internal void Add(string subject)
     {
@@ -19,12 +24,15 @@ internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
         _use = context.ContextId;
         _first ??= subject;
         _count++;
+        _settled ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        UnsavedWork.Add(_first, _settled.Task);
     }
 
-    /// <summary>Call it when the application learns what has become of the messages: at a save, or when their work has thrown.</summary>
+    /// <summary>Call it when the application learns what has become of the messages: at a save or a rollback.</summary>
     internal void Settle()
     {
         ReportEarlierUse();
+        _settled?.SetResult();
         Clear();
     }
 
@@ -39,7 +47,7 @@ internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
         Clear();
     }
 
-    private void Clear() => (_first, _count) = (null, 0);
+    private void Clear() => (_first, _count, _settled) = (null, 0, null);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

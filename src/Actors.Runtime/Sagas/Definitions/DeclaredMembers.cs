@@ -16,6 +16,8 @@ internal sealed class DeclaredMembers(DefinitionPart declaration)
 
     internal IReadOnlyCollection<string> Names => _types.Keys;
 
+    internal bool HasSecret => Names.Any(name => TypeOf(name) == Secret);
+
     internal string Allowed => _types.Count == 0 ? "No members are declared." : $"Allowed members: {string.Join(", ", _types.Select(one => $"{one.Key}: {one.Value}"))}.";
 
     /// <summary>The JSON schema, as JSON text.</summary>

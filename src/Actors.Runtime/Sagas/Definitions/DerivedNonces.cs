@@ -22,11 +22,11 @@ internal static class DerivedNonces
         return SagaNonces.From(BinaryPrimitives.ReadInt64BigEndian(hash));
     }
 
-    /// <summary>Returns a warning if the secret is set, but does not apply to the plan's requests; otherwise null.</summary>
-    internal static string? FindWarning(SagaPlan plan, string? secret)
+    /// <summary>Returns why the secret is set, but cannot apply to the plan's requests; otherwise null.</summary>
+    internal static string? Validate(SagaPlan plan, string? secret)
     {
         if (string.IsNullOrEmpty(secret) || !SendsKeys(plan) || !IsDeletedTooSoon(plan)) return null;
-        return $"Actors:Sagas:KeySecret does not apply to version {plan.Version} of the saga '{plan.Definition}', whose ids can be used "
+        return $"Actors:Sagas:KeySecret cannot apply to version {plan.Version} of the saga '{plan.Definition}', whose ids can be used "
             + $"again while services remember their keys. Give it a retention of {RetentionDaysMin} days or more.";
     }
 

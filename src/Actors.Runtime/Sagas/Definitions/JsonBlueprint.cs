@@ -16,6 +16,8 @@ internal sealed class JsonBlueprint(SagaPlan plan, string document, DeclaredMemb
 
     internal TimeCall? ComputedDeadline { get; init; }
 
+    internal bool HasSecret => input.HasSecret || steps.Any(step => step.HasSecret);
+
     internal SagaDefinitionDescription Describe() => new(Plan, input.Schema)
     {
         Signals = [.. Plan.Signals.Select(name => new SagaSignalDescription(name, MembersOf(name)!.Schema))],
@@ -144,6 +146,8 @@ internal sealed record JsonStep(SagaPlanStep Plan, JsonCall? Do = null, JsonCall
 
     /// <summary>All signals that the step waits for, or that end its attempts.</summary>
     internal ImmutableArray<(string Name, DeclaredMembers Members)> Signals => Signal is null ? AnyOf : [(Plan.Signal!, Signal)];
+
+    internal bool HasSecret => Do is HttpCall { SecretResults.Count: > 0 } || Signals.Any(signal => signal.Members.HasSecret);
 
     internal IEnumerable<JsonCall> Calls => new[] { Do, Undo }.OfType<JsonCall>();
 }

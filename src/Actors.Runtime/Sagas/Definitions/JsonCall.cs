@@ -38,6 +38,7 @@ internal sealed class HttpCall : JsonCall
 {
     private const int HeadersMax = 32;
 
+    private readonly DefinitionPart _part;
     private readonly DefinitionPart _url;
     private readonly Uri _origin;
     private readonly HttpCommand _options;
@@ -51,6 +52,7 @@ internal sealed class HttpCall : JsonCall
             "url", "method", "headers", "body", "form", "keyHeader",
             "doneStatuses", "doneCodes", "doneCodePath", "refusedStatuses", "refusedCodes", "refusalCodePath", "keyLifetimeSeconds",
             "inProgressMaxSeconds", "concurrencyMax", "secretResults");
+        _part = part;
         _url = part.Require("url");
 
         // Otherwise who starts a saga would choose where its secrets are sent.
@@ -103,6 +105,8 @@ internal sealed class HttpCall : JsonCall
 
     internal override async Task CheckAsync(ICommandTargets targets, OutboundCaller caller, CancellationToken cancellationToken)
     {
+        var request = new SagaCommand(Kind, _options.Address, _options.Method, "") { Http = _options };
+        if (IdempotencyHeader.ValidateLifetime(request, "keyLifetimeSeconds") is { } fault) throw _part.Fault(fault);
         if (await caller.CheckAsync(_origin, cancellationToken) is { } refusal) throw _url.Fault(refusal.Detail);
     }
 

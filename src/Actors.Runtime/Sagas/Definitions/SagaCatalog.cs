@@ -13,6 +13,7 @@ internal sealed partial class SagaCatalog(
     StoreRecords store,
     StoreListings listings,
     IOptions<SagaOptions> options,
+    IOptions<RecordStoreOptions> storage,
     SettingsWarnings warnings,
     ILogger<SagaCatalog> logger)
 {
@@ -53,10 +54,22 @@ internal sealed partial class SagaCatalog(
         return blueprint;
     }
 
-    /// <summary>Returns the warnings about a definition, and logs those that this silo has not logged yet.</summary>
+    /// <summary>Checks a version that is about to be added against the settings of this silo.</summary>
+    /// <exception cref="DefinitionException">The version does not fit them.</exception>
+    internal void CheckNew(JsonBlueprint blueprint)
+    {
+        var refusesSecrets = storage.Value is { RequiresKey: true, SecretKeys.Count: 0 };
+        if (refusesSecrets && blueprint.HasSecret) throw new DefinitionException("", ClearTextGuard.KeyMissing);
+        if (DerivedNonces.Validate(blueprint.Plan, options.Value.KeySecret) is { } fault)
+        {
+            throw new DefinitionException("/retentionDays", fault);
+        }
+    }
+
+    /// <summary>Returns what a stored version would be refused for today, and logs what this silo has not logged yet.</summary>
     internal ImmutableArray<string> Announce(JsonBlueprint blueprint)
     {
-        string?[] found = [DerivedNonces.FindWarning(blueprint.Plan, options.Value.KeySecret)];
+        string?[] found = [DerivedNonces.Validate(blueprint.Plan, options.Value.KeySecret)];
         var sharedSignals = SharedSignals.FindMistakes(blueprint.Plan)
             .Select(mistake => $"Version {blueprint.Plan.Version} of '{blueprint.Plan.Definition}' has a mistake. {mistake}");
         ImmutableArray<string> all = [.. found.OfType<string>(), .. sharedSignals];

@@ -25,6 +25,7 @@ internal sealed class SagaDefinitionGrain(
             var blueprint = catalog.Read(Key.Key, version, document);
             if (SagaDefinitionMachine.Define(Cell.Image, blueprint.Plan, document).Writes)
             {
+                catalog.CheckNew(blueprint);
                 await blueprint.CheckAsync(targets, caller, cancellationToken);
                 await StoreAsync(blueprint, cancellationToken);
             }

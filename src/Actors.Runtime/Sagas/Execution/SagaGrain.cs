@@ -106,8 +106,6 @@ internal sealed class SagaGrain(
         var sender = new StepSender(this, Committer.Round, transport.TimeOf(Key), transport.LimitsOf(Key))
         {
             OnLateException = log.ThrewLate,
-            OnFieldsLeftOut = log.FieldsLeftOut,
-            OnOldKey = log.OldKey,
             ResolveDeadlock = () => Deadlocks.Resolve(),
             Turn = Committer.Turn,
             Overrun = isJob ? new JobOverrun(Committer, log, transport.TimeOf(Key)) : null,

@@ -46,11 +46,7 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     internal void ThrewLate(Exception exception) => LogThrewLate(exception, key);
 
-    internal void FieldsLeftOut(string step, Exception exception) => LogFieldsLeftOut(exception, key, step);
-
     internal void ReceiptExpired(string step) => LogReceiptExpired(key, step);
-
-    internal void OldKey(string step) => LogOldKey(key, step);
 
     internal void Waiting(SagaState? saga, CallOutcome.Failed why)
     {
@@ -159,21 +155,9 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Saga '{Key}': the result of step '{Step}' is stored without its public fields, because JSON cannot write one of them. "
-            + "No later step can read their values. Put [JsonIgnore] on that field.")]
-    private partial void LogFieldsLeftOut(Exception exception, RecordKey key, string step);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
         Message = "Saga '{Key}' continues at step '{Step}', whose receipt from before the upgrade may have expired. "
             + "The step or its undo may take effect twice, or the undo not at all. Check the step's target.")]
     private partial void LogReceiptExpired(RecordKey key, string step);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "Saga '{Key}' repeats '{Step}', which has been in doubt for a long time. Its target may have forgotten the key, and "
-            + "execute it twice. Check that there, and give the step a KeyLifetime.")]
-    private partial void LogOldKey(RecordKey key, string step);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -49,7 +49,9 @@ internal static class SagaSignalMachine
         }
 
         // Without both ids, the hashes decide. Two events can differ only in members that the signal does not declare.
-        if (earlier.EventHash is null || eventHash is null || earlier.EventHash == eventHash) return null;
+        if (earlier.EventHash == eventHash) return null;
+        if (earlier.EventHash is null) return $"It has already received the signal '{request.Name}' from a caller.";
+        if (eventHash is null) return $"It has already received the signal '{request.Name}' from an event, a handler or an outbox.";
         var source = request.Send is null ? "an event with other data" : "another send or event";
         return $"It has already received the signal '{request.Name}' from {source}.";
     }

@@ -24,7 +24,6 @@ internal sealed class MethodSteps : StepTarget
         {
             IsJob = request.Call.State.Job is not null,
             Invocation = InvocationOf(request.Call, request.Command),
-            OnFieldsLeftOut = fault => sender.OnFieldsLeftOut(request.Call.Step.Name, fault),
         };
         return sender.SendStepAsync(request.Call, command, request.ToCall(), stopping);
     }

@@ -133,7 +133,6 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
     private async Task<CallOutcome> SendAsync(StepRequest request, CancellationToken stopping)
     {
         if (!sender.IsWanted(request.Call)) return StepFailures.Withdrawn();
-        if (request.Call.Attempt.InDoubt && request.Call.HasOldKey(request.Command)) sender.OnOldKey(request.Call.Name);
         try
         {
             var target = StepTarget.Of(request.Command.Kind);

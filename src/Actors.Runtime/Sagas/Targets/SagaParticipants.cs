@@ -52,19 +52,37 @@ internal sealed class SagaParticipants(
         return new ServiceReply(reply, command, options.Value).Read();
     }
 
-    private static async Task<WrittenValue> InvokeAsync(SagaCommand command, IServiceProvider scope, CancellationToken cancellationToken)
+    private static async Task<CommandReply> InvokeAsync(SagaCommand command, IServiceProvider scope, CancellationToken cancellationToken)
     {
+        // A grain has no scoped services. It reads the context itself.
+        var callsService = command.Key.Length == 0;
+        if (callsService && FilteredCalls.ExplainMissingFilter(scope) is { } missing)
+        {
+            throw new StepTargetException(missing) { IsMissing = true };
+        }
+
         WrittenValue result = default!;
         var call = new ActorsCall { Context = ActorsContext.Current, Target = command.Callee!, CancellationToken = cancellationToken };
-        var unsaved = command.IsJob ? UnsavedWork.Begin() : null;
+        using var work = UnsavedWork.Begin(command.IsJob);
         await FilteredCalls.RunAsync(scope, call, CallMethodAsync).ConfigureAwait(false);
 
-        // Only now, because a filter can save for the job.
-        unsaved?.RequireSaved();
-        return result;
+        // Only now, because a filter can save for the method. Another attempt would only repeat its effects.
+        if (work.Explain(command.IsJob ? "job" : "step") is { } unsaved)
+        {
+            return command.IsJob ? throw new JobFailedException(unsaved) : AskOperator(SagaErrorCodes.CallFailed, unsaved);
+        }
+
+        if (result.FieldFault is not { } fault) return new CommandReply.Done(result.Text, Version: 0, Replayed: false);
+        return AskOperator(
+            SagaErrorCodes.UnreadableReply,
+            $"The method is done, but JSON cannot write a public field of its result ({fault.GetType().Name}). Give that field a converter "
+            + "or [JsonIgnore], or return a record of your own. Then retry the step, or mark it as done.");
 
         async Task CallMethodAsync() => result = await command.Invoke!(scope, command.Invocation, cancellationToken).ConfigureAwait(false);
     }
+
+    private static CommandReply.Refused AskOperator(string code, string detail)
+        => new(new Refusal(ActorsErrorCode.OutcomeUnknown, detail) { Reason = code }.With(ServiceReply.NeedsOperatorFact, "true"));
 
     private static HttpContent? ContentOf(SagaCommand command)
     {
@@ -83,9 +101,7 @@ internal sealed class SagaParticipants(
             await using var scope = services.CreateAsyncScope();
             try
             {
-                var result = await InvokeAsync(command, scope.ServiceProvider, cancellationToken).ConfigureAwait(false);
-                if (result.FieldFault is { } fault) command.OnFieldsLeftOut?.Invoke(fault);
-                return new CommandReply.Done(result.Text, Version: 0, Replayed: false);
+                return await InvokeAsync(command, scope.ServiceProvider, cancellationToken).ConfigureAwait(false);
             }
             catch (StepRefusedException refused)
             {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas.Targets;
 
@@ -56,7 +57,13 @@ internal static class SharedKeys
         foreach (var (index, step) in blueprint.Plan.Steps.Index())
         {
             if (step is not { Do: SagaCommand.HttpKind, When: null, Parallelism: null, Class: not SagaStepClass.Query }) continue;
-            if (Forecast(blueprint, index, context) is not { } command || IdempotencyKeys.OwnKeyOf(command) is not { } own) continue;
+            if (Forecast(blueprint, index, context) is not { } command) continue;
+            if (blueprint is not JsonBlueprint && IdempotencyHeader.ValidateLifetime(command) is { } unsafeKey)
+            {
+                return Refuse($"The step '{step.Name}' is not valid. {unsafeKey}");
+            }
+
+            if (IdempotencyKeys.OwnKeyOf(command) is not { } own) continue;
             if (IdempotencyKeys.ValidateText(own, command) is { } wrong)
             {
                 return Refuse($"The step '{step.Name}' would get an invalid key. {wrong}");

@@ -1,5 +1,6 @@
 using Actors.Commands;
 using Actors.Jobs;
+using Actors.Sagas.Definitions;
 using Actors.Upgrades;
 
 namespace Actors.Sagas.Targets;
@@ -22,8 +23,11 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
     /// <summary>How long a service or a method is trusted to remember a key, if the step does not say. Providers promise a day.</summary>
     internal static readonly TimeSpan UsualKeyLifetime = TimeSpan.FromDays(1);
 
-    /// <summary>A service with a key header of its own can forget keys much sooner than is usual. PayPal does after six hours.</summary>
-    private static readonly TimeSpan UnusualKeyWarningAge = TimeSpan.FromHours(1);
+    /// <summary>
+    /// The same for a service with a key header of its own, which can forget keys much sooner. Only a stored definition, or a call that is
+    /// already in doubt, can lack the lifetime of such a key.
+    /// </summary>
+    private static readonly TimeSpan UnusualKeyLifetime = TimeSpan.FromHours(1);
 
     /// <summary>The command, if it was already made. A definition that breaks its contract would make another one each time.</summary>
     internal SagaCommand? Command { get; init; }
@@ -106,27 +110,17 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
         if (command.KeyLifetime is { } declared) return declared;
         if (!HasOutsideKey(command)) return null;
 
+        var assumed = IdempotencyHeader.IsDefault(command) ? UsualKeyLifetime : UnusualKeyLifetime;
+
         // A service that works on a request knows its key for as long as it may work.
         var isInProgress = State.InProgressSince?.ContainsKey(Step.Name) is true;
-        if (!isInProgress || command.Http?.InProgressMax is not { } working) return UsualKeyLifetime;
-        return UsualKeyLifetime + (working / UsableShare);
+        if (!isInProgress || command.Http?.InProgressMax is not { } working) return assumed;
+        return assumed + (working / UsableShare);
     }
 
     /// <summary>Whether the service may have forgotten the request's key. A tenth of its lifetime is the margin for late calls.</summary>
     internal bool HasOutlivedKey(SagaCommand command)
         => Step.Class != SagaStepClass.Query && Now - State.CallSince > LifetimeOf(command) * UsableShare;
-
-    /// <summary>Whether the request declares no lifetime of its key, and is so old that its target may have forgotten it.</summary>
-    internal bool HasOldKey(SagaCommand command)
-    {
-        if (Step.Class == SagaStepClass.Query) return false;
-        if (command.KeyLifetime is not null) return false;
-
-        return HasUnusualKeyHeader(command) && Now - State.CallSince > UnusualKeyWarningAge;
-    }
-
-    private static bool HasUnusualKeyHeader(SagaCommand command)
-        => command.Http is { } request && !request.KeyHeader.Equals(HttpCommand.DefaultKeyHeader, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The same for all attempts of the request.</summary>
     internal string RequestId

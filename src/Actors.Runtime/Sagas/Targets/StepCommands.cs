@@ -25,7 +25,7 @@ internal static class StepCommands
                 return StepFailures.CannotBeMade(SagaErrorCodes.DefinitionFailed, wrongTarget.Detail, inDoubt);
             }
 
-            var wrongKey = IdempotencyKeys.Validate(call, command);
+            var wrongKey = IdempotencyKeys.Validate(call, command) ?? ValidateLifetime(call, command);
             return wrongKey is null ? null : StepFailures.CannotBeMade(SagaErrorCodes.InvalidKey, wrongKey, inDoubt);
         }
         catch (Exception exception)
@@ -49,6 +49,10 @@ internal static class StepCommands
             return StepFailures.OfDefinition(exception, call.Blueprint, inDoubt: false) with { Exception = OfApplication(exception, call) };
         }
     }
+
+    /// <summary>A request in doubt must still be decided, and a definition in JSON was checked when it was added.</summary>
+    private static string? ValidateLifetime(StepCall call, SagaCommand command)
+        => call.Attempt.InDoubt || call.Blueprint is JsonBlueprint ? null : IdempotencyHeader.ValidateLifetime(command);
 
     /// <summary>Returns the exception if a class has thrown it. A definition in JSON has no code that a stack trace could show.</summary>
     private static Exception? OfApplication(Exception exception, StepCall call) => call.Blueprint is JsonBlueprint ? null : exception;

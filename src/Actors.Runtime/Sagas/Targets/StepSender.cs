@@ -31,12 +31,6 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     /// <summary>Gets what a method throws after the saga has stopped waiting for it.</summary>
     internal Action<Exception> OnLateException { get; init; } = static _ => { };
 
-    /// <summary>Gets the name of a step whose result is stored without its fields, and the cause.</summary>
-    internal Action<string, Exception> OnFieldsLeftOut { get; init; } = static (_, _) => { };
-
-    /// <summary>Gets the name of a request in doubt that is repeated, although its target may have forgotten its key.</summary>
-    internal Action<string> OnOldKey { get; init; } = static _ => { };
-
     /// <summary>Returns the error of a method that has timed out because it calls a grain that waits for the saga, or null.</summary>
     internal Func<StepMethodException?> ResolveDeadlock { get; init; } = static () => null;
 

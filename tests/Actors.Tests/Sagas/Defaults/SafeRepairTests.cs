@@ -29,24 +29,6 @@ public sealed class SafeRepairTests(ScriptedHost host)
         Assert.Contains("ship-by-hand", host.Methods.CallsOf(saga.Id));
     }
 
-    [Theory]
-    [InlineData("own-header", ",'keyHeader':'PayPal-Request-Id'", true)]
-    [InlineData("declared-lifetime", ",'keyHeader':'PayPal-Request-Id','keyLifetimeSeconds':21600", false)]
-    [InlineData("usual-header", "", false)]
-    public async Task A_late_repeat_warns_if_its_own_key_header_has_no_lifetime(string id, string declarations, bool warns)
-    {
-        await using var till = await OpenAsync(host, $"{{'name':'pay','class':'pivot','do':{{'url':'SERVICE/pay'{declarations}}},{Once}}}");
-        till.Answer((504, ""));
-        var saga = await till.StartAsync(id);
-        await EndAsync(saga);
-        await host.Node.AdvanceAsync(TimeSpan.FromHours(2));
-
-        await ActAsync(saga, SagaVerb.Retry);
-
-        Assert.Equal(SagaStatus.Completed, (await EndAsync(saga)).Status);
-        Assert.Equal(warns, host.Warnings.With(id).Exists(line => line.Contains("may have forgotten", StringComparison.Ordinal)));
-    }
-
     [Fact]
     public async Task Mark_done_demands_a_result_that_a_placeholder_reads()
     {

@@ -7,7 +7,7 @@ namespace Actors.Tests.Sagas;
 public sealed class KeySecretTests
 {
     [Fact]
-    public async Task A_lost_saga_gets_its_keys_again_if_its_id_cannot_be_reused_while_they_are_remembered()
+    public async Task A_lost_saga_gets_its_keys_again()
     {
         await using var service = await Receiver.StartAsync();
         for (var history = 0; history < 2; history++)
@@ -17,31 +17,28 @@ public sealed class KeySecretTests
                 silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
                 silo.Configuration["Actors:Sagas:KeySecret"] = new string('s', 32);
             });
-            foreach (var days in new[] { 30, 100 }) await RunAsync(host, $"{service.Address}{days}", days, history);
+            await RunAsync(host, $"{service.Address}pay", history);
         }
 
-        Assert.Equal((4, 3), (CountKeys("/30"), CountKeys("/100")));
-
-        int CountKeys(string path)
-            => service.Requests.Where(request => request.Path == path).DistinctBy(request => request.Headers["Idempotency-Key"]).Count();
+        Assert.Equal(3, service.Requests.DistinctBy(request => request.Headers["Idempotency-Key"]).Count());
     }
 
-    private static async Task RunAsync(ActorsTestHost host, string url, int days, int history)
+    private static async Task RunAsync(ActorsTestHost host, string url, int history)
     {
         var sagas = host.Client.Sagas;
         var document = $$$"""
-            {"input":{"n":"integer"},"retentionDays":{{{days}}},"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{url}}}"}}]}
+            {"input":{"n":"integer"},"retentionDays":100,"steps":[{"name":"pay","class":"pivot","do":{"url":"{{{url}}}"}}]}
             """;
-        await sagas.DefineAsync($"kept-{days}", 1, document, Cancel);
+        await sagas.DefineAsync("kept", 1, document, Cancel);
         foreach (var id in new[] { "1", "2" })
         {
             // The second id is given to another order after the restore.
             var input = $$"""{"n":{{(id == "2" ? history : 0)}}}""";
-            var start = await sagas.StartAsync($"kept-{days}", id, input, null, Cancel);
+            var start = await sagas.StartAsync("kept", id, input, null, Cancel);
             await ServiceSaga.RestAsync(start.Handle);
 
             Assert.True(start.Created);
-            Assert.False((await sagas.StartAsync($"kept-{days}", id, input, null, Cancel)).Created);
+            Assert.False((await sagas.StartAsync("kept", id, input, null, Cancel)).Created);
         }
     }
 }

@@ -11,7 +11,7 @@ public sealed class KeyHeaderTests
 {
     private const string Header = "Cko-Idempotency-Key";
 
-    private static readonly HttpCommand Plain = HttpCommand.Post("https://a.example/");
+    private static readonly HttpCommand Plain = HttpCommand.Post("https://a.example/") with { KeyLifetime = TimeSpan.FromDays(1) };
     private static readonly HttpCommand Named = Plain with { KeyHeader = Header };
     private static readonly HttpCommand Keyed = Named.WithHeader("cko-idempotency-key", "invoice-1");
 
@@ -32,6 +32,33 @@ public sealed class KeyHeaderTests
         var call = CallOf(Keyed);
 
         Assert.Equal("invoice-1", OpenCalls.Describe(call.Id, call.State, call.Blueprint, new SagaOptions())[0].IdempotencyKey);
+    }
+
+    [Fact]
+    public void A_request_without_a_lifetime_is_refused_at_the_start_and_before_its_first_attempt()
+    {
+        var call = CallOf(Named with { KeyLifetime = null });
+
+        Assert.Contains("KeyLifetime", SharedKeys.CheckStart("1", call.Blueprint, ActorsJson.Write(SagaWorld.Input))?.Detail);
+        Assert.Contains("KeyLifetime", StepCommands.Make(call, out _)?.Detail);
+    }
+
+    [Theory]
+    [InlineData(Header, 50, false)]
+    [InlineData(Header, 60, true)]
+    [InlineData("Idempotency-Key", 60, false)]
+    public void A_call_in_doubt_without_a_lifetime_is_repeated_for_an_hour(string header, int minutes, bool hasExpired)
+    {
+        var first = CallOf(Plain with { KeyHeader = header, KeyLifetime = null });
+        var repeat = first with
+        {
+            State = first.State with { CallSince = first.Now },
+            Attempt = first.Attempt with { InDoubt = true },
+            Now = first.Now.AddMinutes(minutes),
+        };
+
+        Assert.Null(StepCommands.Make(repeat, out var command));
+        Assert.Equal(hasExpired, repeat.HasOutlivedKey(command));
     }
 
     [Fact]

@@ -233,6 +233,18 @@ public sealed class WaitRuleTests
     }
 
     [Theory]
+    [InlineData(null, "event", false)]
+    [InlineData("event", null, false)]
+    [InlineData(null, null, true)]
+    public void An_equal_signal_is_no_repeat_if_only_one_of_the_two_is_from_a_caller(string? first, string? second, bool isRepeat)
+    {
+        var saga = new Run(Build(saga => saga.WaitFor(Meal.Open, TimeSpan.FromDays(1))));
+        saga.Signal("open", first);
+
+        Assert.Equal(isRepeat, saga.Signal("open", second));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_step_without_an_undo_that_is_left_in_doubt_is_not_shown_as_not_done(bool isLoop)

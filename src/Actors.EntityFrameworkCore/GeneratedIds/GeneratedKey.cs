@@ -1,0 +1,67 @@
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>A key that EF Core or the database generates for the rows of one type. It recognizes its copies by their names.</summary>
+internal sealed class GeneratedKey
+{
+    private static readonly ConditionalWeakTable<IModel, List<GeneratedKey>> OfModels = [];
+
+    private readonly string[] _rowNames;
+    private readonly Lazy<Regex> _inText;
+
+    private GeneratedKey(IEntityType row, IProperty property)
+    {
+        (Row, Property) = (row, property);
+        _rowNames = [.. row.GetAllBaseTypesInclusive().Select(type => type.ClrType.Name)];
+        var names = string.Join('|', _rowNames.Select(Regex.Escape));
+        _inText = new(() => new Regex($"({names})(s|_?id)?[-_/:=#]{UnsetValue.Pattern}", RegexOptions.IgnoreCase));
+    }
+
+    internal IEntityType Row { get; }
+
+    internal IProperty Property { get; }
+
+    private bool IsGuid => Property.ClrType == typeof(Guid) || Property.GetValueConverter()?.ProviderClrType == typeof(Guid);
+
+    public override string ToString() => $"{Row.ClrType.Name}.{Property.Name}";
+
+    internal static List<GeneratedKey> AllOf(IModel model) => OfModels.GetValue(model, static model =>
+    [
+        .. from row in model.GetEntityTypes()
+           where !row.IsActorsTable()
+           from property in row.FindPrimaryKey()?.Properties ?? []
+           where property.ValueGenerated.HasFlag(ValueGenerated.OnAdd) && !property.IsShadowProperty()
+           select new GeneratedKey(row, property),
+    ]);
+
+    /// <summary>Whether the value names this key: as the member "id" or "orderId", or in a text such as "orders/0".</summary>
+    internal bool IsNamedBy(UnsetValue value)
+    {
+        if (!value.IsWhole) return _inText.Value.IsMatch(value.Text);
+        if (value.IsEmptyGuid != IsGuid) return false;
+        if (value.Place != ValuePlace.Json) return true;
+        return value.Name.Equals(Property.Name, StringComparison.OrdinalIgnoreCase) || IsNamedWithRow(value);
+    }
+
+    /// <summary>Whether the value is a member such as "orderId" or "firstOrderIds".</summary>
+    internal bool IsNamedWithRow(UnsetValue value)
+    {
+        var name = value.Name.TrimEnd('s');
+        return _rowNames.Any(row => EndsWith(row + Property.Name) || EndsWith(row + "Id"));
+
+        bool EndsWith(string suffix) => name.EndsWith(suffix, StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Whether the value is an id that may be this key: a member such as "purchaseId" or "order", or an id "mail-0".</summary>
+    internal bool MayBe(UnsetValue value)
+    {
+        if (value.Place == ValuePlace.OwnId) return !value.Text.Any(character => character is >= '1' and <= '9');
+        if (!value.IsWhole || value.IsEmptyGuid != IsGuid) return false;
+        if (value.IsNamedLikeId) return true;
+        return !value.HasNamedIdsBeside && _rowNames.Contains(value.Name, StringComparer.OrdinalIgnoreCase);
+    }
+}
