@@ -28,12 +28,18 @@ internal sealed class BacklogStartup : IHostingStartup
             .AddJob<BacklogJobs, Sync>(job => job.Retry(1))
             .AddJob<BacklogJobs, Mail>(job => job.Retry(1));
 
-        services.AddSingleton(options).AddSingleton<Journal>().AddHostedService<HeapWatch>();
+        services.AddSingleton(options).AddSingleton<Journal>().AddHostedService<HeapWatch>().AddActorsFilter<EmptyFilter>();
         services.AddSingleton<IStartupFilter, BacklogEndpoints>();
         services.AddDbContext<Books>(books =>
         {
             if (options.Postgres is null) books.UseSqlite($"Data Source={Path.Combine(options.Folder, "books.db")}");
             else books.UseNpgsql(options.Postgres);
         });
+    }
+
+    /// <summary>The jobs read their tenant from their context.</summary>
+    private sealed class EmptyFilter : IActorsFilter
+    {
+        public Task InvokeAsync(ActorsCall call, Func<Task> proceed) => proceed();
     }
 }

@@ -26,7 +26,7 @@ internal sealed class StoryStartup : IHostingStartup
         var actors = new ActorsBuilder(services).AddEntity<Sender>().AddSaga<ChargeWithOwnKey>().AddSaga<PayAtBank>();
         StoryJobs.AddTo(actors, sendsSlowly);
         services.AddSingleton<Gates>();
-        services.AddSingleton<IStartupFilter, TenantHeader>();
+        services.AddSingleton<IStartupFilter, TenantHeader>().AddActorsFilter<EmptyFilter>();
         services.AddSingleton<IStartupFilter, FakeProvider>();
         services.AddSingleton<IStartupFilter, FakeBank>();
         services.AddSingleton<SagaTransport, ProviderTransport>();
@@ -40,4 +40,10 @@ internal sealed class StoryStartup : IHostingStartup
         .AddAspNetCoreInstrumentation()
         .AddActorsInstrumentation()
         .SetSampler(new ParentBasedSampler(new AlwaysOffSampler())));
+
+    /// <summary>The jobs read their tenant from their context.</summary>
+    private sealed class EmptyFilter : IActorsFilter
+    {
+        public Task InvokeAsync(ActorsCall call, Func<Task> proceed) => proceed();
+    }
 }

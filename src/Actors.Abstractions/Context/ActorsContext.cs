@@ -44,6 +44,10 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     /// <inheritdoc/>
     public int Count => _values.Count;
 
+    /// <summary>The values that name a tenant: those with "tenant" in their name.</summary>
+    internal IEnumerable<KeyValuePair<string, string>> Tenant
+        => this.Where(value => value.Key.Contains("tenant", StringComparison.OrdinalIgnoreCase));
+
     /// <inheritdoc/>
     public IEnumerable<string> Keys => _values.Keys;
 

@@ -5,8 +5,8 @@ namespace Actors;
 /// <summary>Calls the application's code within its filters. Only the code decides whether the call has succeeded.</summary>
 internal static class FilteredCalls
 {
-    private const string NoFilter = "This work has a context, but this process has no filter, so its services would lack the context's "
-        + "values, such as the tenant. It waits until you register an IActorsFilter with AddActorsFilter. "
+    private const string NoFilter = "This work has a tenant in its context, but this process has no filter, so its services would lack the "
+        + "tenant. It waits until you register an IActorsFilter with AddActorsFilter. "
         + "If your code reads ActorsContext.Current itself, register one that only calls 'proceed'.";
 
     private static readonly AsyncLocal<IServiceProvider?> Services = new();
@@ -16,7 +16,7 @@ internal static class FilteredCalls
 
     /// <summary>Returns why the services of this process cannot serve a call with the current context, or null.</summary>
     internal static string? ExplainMissingFilter(IServiceProvider services)
-        => ActorsContext.Current.Count > 0 && !services.GetServices<IActorsFilter>().Any() ? NoFilter : null;
+        => ActorsContext.Current.Tenant.Any() && !services.GetServices<IActorsFilter>().Any() ? NoFilter : null;
 
     /// <summary>Makes the call's context current, and runs the filters around the code.</summary>
     /// <param name="services">The services of this call.</param>

@@ -31,7 +31,7 @@ internal sealed class NewRows
         return isOfOtherRow ? null : _temporary.FirstOrDefault(key => key.MayBe(value));
     }
 
-    /// <summary>Returns the key that a result has copied too early, or null. A result without a name is an id if it has that type.</summary>
+    /// <summary>Returns the key that a result has copied too early, or null. A bare value is an id if it has that type.</summary>
     internal GeneratedKey? FindKeyOf(object result, UnsetValue value)
     {
         var isBare = value is { Name: "", IsWhole: true };

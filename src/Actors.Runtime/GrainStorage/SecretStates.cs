@@ -13,7 +13,8 @@ internal static class SecretStates
     /// <summary>It is stored. No other state begins with "$", and the store's encrypted texts go on with ":".</summary>
     private const string Prefix = $"{TextCipher.Mark} ";
 
-    private const BindingFlags OwnMembers = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags OwnMembers =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>A generic type can have a member of a larger instance of itself, without end.</summary>
     private const int TypesMax = 10_000;

@@ -17,8 +17,8 @@ internal sealed class SagaOptionsValidator(SagaRegistry registry, SettingsWarnin
             .Range(nameof(options.WaitPeriod), options.WaitPeriod, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         OutboundOptionsValidator.RequireHosts(check, nameof(options.FinalConflictHosts), options.FinalConflictHosts);
         foreach (var warning in registry.Warnings) warnings.Log(warning);
-        List<string> wrong =
-            [.. check.Result().Failures ?? [], .. registry.Faults, .. CheckKeySecret(options.KeySecret), .. CheckSpellings(options.Secrets)];
+        List<string> wrong = [.. check.Result().Failures ?? [], .. registry.Faults];
+        wrong.AddRange(CheckKeySecret(options.KeySecret).Concat(CheckSpellings(options.Secrets)));
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }
 

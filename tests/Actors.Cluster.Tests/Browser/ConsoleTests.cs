@@ -38,7 +38,7 @@ public sealed class ConsoleTests
         await using var cluster = await SiloCluster.StartAsync(3, (_, actors) => actors
             .AddEntities(typeof(Stock).Assembly).AddSagas(typeof(Stock).Assembly)
             .AddEntity<Parcel>().AddEntity<Carrier>().AddEntity<MailServer>().AddSaga<ShipParcel>().AddJob<ImportContacts>()
-            .Services.Configure<OutboundOptions>(options => options.Allow = ["127.0.0.1"]));
+            .Services.AddActorsFilter<EmptyFilter>().Configure<OutboundOptions>(options => options.Allow = ["127.0.0.1"]));
         await using var frontEnd = Create(cluster, builder => builder.Services.AddSubscriber<Pager>("page-on-call", options => options.On("role", "leader-resigned").Attempts = 1));
         frontEnd.MapPost("/test/kill-silo", async () =>
         {

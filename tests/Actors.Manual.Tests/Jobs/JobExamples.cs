@@ -189,7 +189,8 @@ public sealed class JobExamples
     public async Task A_job_starts_work_for_each_tenant()
     {
         ConcurrentQueue<string> reported = [];
-        await using var host = await ActorsTestHost.StartAsync(actors => actors.AddJob<Reports>().Services.AddSingleton(reported));
+        await using var host = await ActorsTestHost.StartAsync(
+            actors => actors.AddJob<Reports>().Services.AddSingleton(reported).AddActorsFilter<EmptyFilter>());
 
         await host.Client.Jobs.EnqueueAsync(new Night(["acme", "globex"]));
         await host.SettleAsync();

@@ -58,7 +58,7 @@ public sealed class KeyHost : SharedHost
             actors.AddEntity<Desk>();
             actors.AddJob<SyncJob, Sync>(job => job.Retry(attempts: 3, TimeSpan.FromMinutes(4)));
             actors.AddJob<SyncJob, HeldSync>(job => job.Hold(x => x.Input.Lock));
-            actors.Services.AddSingleton(this).AddSingleton<ILoggerProvider>(Log);
+            actors.Services.AddSingleton(this).AddSingleton<ILoggerProvider>(Log).AddActorsFilter<EmptyFilter>();
         }
 
         internal List<Run> Of(string key) => [.. All.Where(run => run.Key == key)];

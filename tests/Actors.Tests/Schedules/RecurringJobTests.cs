@@ -29,7 +29,7 @@ public sealed class RecurringJobTests : IAsyncLifetime
     public async ValueTask InitializeAsync() => _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(actors =>
     {
         actors.AddJob<RunSync>().AddSchedule("kept", Rare);
-        actors.Services.AddSingleton(_gates).AddSingleton<ILoggerProvider>(_log);
+        actors.Services.AddSingleton(_gates).AddSingleton<ILoggerProvider>(_log).AddActorsFilter<EmptyFilter>();
         if (_registers) actors.AddSchedule("removed", Rare);
     }));
 

@@ -26,7 +26,7 @@ public sealed class ScheduledJobTests : IAsyncLifetime
         _host = SchemaHandler.Watch(await ActorsTestHost.StartAsync(actors => actors
             .AddJob<WriteDigest>()
             .AddSchedule("declared", new Schedule(ScheduleTarget.Enqueue(new Digest(Fails: false))) { Interval = Hour * 1000 })
-            .Services.AddSingleton(_runs)));
+            .Services.AddSingleton(_runs).AddActorsFilter<EmptyFilter>()));
     }
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();

@@ -65,7 +65,7 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
 
     internal bool IsUnsaved(OutboxMessage message) => context.Entry(message).State == EntityState.Added;
 
-    /// <summary>Call it before a commit. A message that an interceptor has added is untried, but has its number once it is written.</summary>
+    /// <summary>Call it before a commit. An interceptor's message is untried, but has its number once it is written.</summary>
     /// <exception cref="InvalidOperationException">The commit would lack a message.</exception>
     internal void RequireWritten()
     {
@@ -75,7 +75,8 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
             + "Call SaveChanges after you add the message, and before the commit.");
     }
 
-    private bool IsUnwritten(OutboxMessage message) => IsUnsaved(message) && context.Entry(message).Property(row => row.Sequence).IsTemporary;
+    private bool IsUnwritten(OutboxMessage message)
+        => IsUnsaved(message) && context.Entry(message).Property(row => row.Sequence).IsTemporary;
 
     /// <summary>A job that is due would run before its cancellation arrives.</summary>
     private void RemoveJob(string target)

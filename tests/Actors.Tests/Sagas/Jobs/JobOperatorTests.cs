@@ -219,7 +219,7 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
                 actors => actors
                     .AddJob<Worker, Errand>(job => job.Retry(2, TimeSpan.FromHours(1)))
                     .AddJob<Worker, Memo>(job => job.Retry(2, TimeSpan.FromHours(1)).RateLimit("memos", perSecond: 1)),
-                silo => silo.Services.AddSingleton(this));
+                silo => silo.Services.AddSingleton(this).AddActorsFilter<EmptyFilter>());
             await Api.OkAsync("PUT saga-definitions/rest/versions/1", "{'input':{},'steps':[{'name':'z','delaySeconds':3600}]}");
         }
 

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Sagas;
 
-/// <summary>Work has a context, but its process has no filter that would give it to the services.</summary>
+/// <summary>Work has a tenant, but its process has no filter that would give it to the services.</summary>
 public sealed class MissingFilterTests
 {
     [Fact]

@@ -47,7 +47,7 @@ internal sealed class StoredBacklog(int mayEnd)
         .AddJob<Worker, Slotted>(job => job.Retry(1).ConcurrencyMax(Slots))
         .AddJob<Worker, Rated>(job => job.Retry(1).RateLimit("rated", PerSecond))
         .AddJob<Worker, Held>(job => job.Retry(1).Hold(x => x.Context["tenant"]))
-        .Services.AddSingleton(this);
+        .Services.AddSingleton(this).AddActorsFilter<EmptyFilter>();
 
     internal void Hurry() => _hurry.SetResult();
 

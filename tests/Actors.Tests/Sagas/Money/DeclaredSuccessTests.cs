@@ -57,7 +57,8 @@ public sealed class DeclaredSuccessTests(MoneyHost host) : IClassFixture<MoneyHo
     [Fact]
     public async Task An_own_key_in_another_header_does_not_take_the_response_to_another_saga()
     {
-        const string Request = "{'url':'SERVICE/pay','keyHeader':'Request-Id','keyLifetimeSeconds':86400,'headers':{'Request-Id':'pay-{{id}}'}}";
+        const string Request =
+            "{'url':'SERVICE/pay','keyHeader':'Request-Id','keyLifetimeSeconds':86400,'headers':{'Request-Id':'pay-{{id}}'}}";
         await using var till = await OpenAsync(host, $"{{'name':'pay','do':{Request},'undo':{{'url':'SERVICE/refund'}}}}");
         till.Service.Answer = (_, http) => ServiceSaga.ReplyAsync(http, 200, "{}", "Idempotent-Replayed: true");
 
