@@ -43,7 +43,7 @@ internal static class SecretStates
         || declaring.GetConstructors(OwnMembers).SelectMany(constructor => constructor.GetParameters())
             .Any(parameter => parameter.IsDefined(typeof(SecretAttribute))));
 
-    private static IEnumerable<Type> PartsOf(Type type)
+    private static Type[] PartsOf(Type type)
     {
         if (type.GetElementType() is { } element) return [element];
         if (IsOfPlatform(type)) return type.GenericTypeArguments;

@@ -5,7 +5,6 @@ using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 using Actors.Testing;
-using Actors.Tests.Sagas;
 using Actors.Tests.Support;
 using Actors.Upgrades;
 using Microsoft.Extensions.DependencyInjection;
