@@ -39,7 +39,7 @@ internal sealed class RecordStore : IAsyncDisposable
         _receipts = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
         _feed = new StoreFeed(databases, _drivers, _queries, _router, _cipher, time);
-        _members = new StoreMembers(_drivers, _router, new ClearTextGuard(_cipher, options.RequiresKey, logger), options, time, logger);
+        _members = new StoreMembers(_drivers, _router, new ClearTextGuard(_cipher, options.IsProduction, logger), options, time, logger);
         _commits = [.. databases.Select(NewQueue)];
         Growth = new StoreGrowth(_drivers, _router, logger);
 

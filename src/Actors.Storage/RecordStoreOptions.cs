@@ -80,8 +80,8 @@ internal sealed class RecordStoreOptions
     /// </summary>
     public IReadOnlyList<string> SecretKeys { get; set; } = [];
 
-    /// <summary>Whether a secret is refused without a key, as in a deployment. Default: false.</summary>
-    internal bool RequiresKey { get; set; }
+    /// <summary>Whether a secret without a key, and a store that has replaced another, are refused. Default: false.</summary>
+    internal bool IsProduction { get; set; }
 
     /// <summary>Default: false.</summary>
     internal bool IsRestoreHoldSet => _restoreHold is not null;

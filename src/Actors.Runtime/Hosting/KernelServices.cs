@@ -85,7 +85,7 @@ internal static class KernelServices
         services.TryAddSingleton(TimeProvider.System);
         services.AddActorsOptions<RecordStoreOptions, RecordStoreOptionsValidator>("Actors:Storage");
         services.AddOptions<RecordStoreOptions>()
-            .Configure<IServiceProvider>((store, provider) => store.RequiresKey = HostKinds.Of(provider) == HostKind.Production);
+            .Configure<IServiceProvider>((store, provider) => store.IsProduction = HostKinds.Of(provider) == HostKind.Production);
         services.TryAddSingleton(DatabaseHosts.Create);
         services.TryAddSingleton(CreateStore);
         services.AddSingleton<StoreRecords>().AddSingleton<StoreListings>().AddSingleton<StoreEvents>().AddSingleton<StoreAdministration>();

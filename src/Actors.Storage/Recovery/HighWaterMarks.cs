@@ -18,6 +18,9 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
     private volatile IStoreWitness? _witness;
     private long? _markedAt;
 
+    /// <summary>Whether the start fails if the witness knows only the databases of another store.</summary>
+    internal bool RefusesOtherStore { get; init; }
+
     /// <summary>Checks the databases that are open. Call this before the store is used.</summary>
     internal async Task StartAsync(IStoreWitness witness, CancellationToken cancellationToken)
     {
@@ -28,7 +31,7 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
         }
 
         var isKnown = databases.Any(database => seen.ContainsKey(database.Id));
-        if (seen.Count > 0 && !isKnown) LogOtherStore(databases[0].Member.Place, string.Join(", ", seen.Keys));
+        if (RefusesOtherStore && seen.Count > 0 && !isKnown) throw RefuseOtherStore(seen.Keys);
         await CheckAsync(cancellationToken).ConfigureAwait(false);
         _witness = witness;
     }
@@ -60,6 +63,11 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
             LogFailed(exception.Message);
         }
     }
+
+    private Exception RefuseOtherStore(IEnumerable<string> earlierIds) => databases[0].Member.Refuse(
+        $"{databases[0].Member.Place} is not the store that was used here before ({string.Join(", ", earlierIds)}), so it lacks that "
+        + "store's locks, jobs and entities. Correct the address, or restore a backup into an empty place. To go on with this store, "
+        + $"set Actors:Storage:ExpectedId to {databases[0].Id}.");
 
     private async Task<IReadOnlyDictionary<string, string>> ReadAsync(IStoreWitness witness, CancellationToken cancellationToken)
     {
@@ -120,12 +128,6 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
         Level = LogLevel.Warning,
         Message = "{Place} is older than when it was last used: a snapshot or a copy has replaced it. The store is recovered and paused.")]
     private partial void LogOlder(string place);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "{Place} is not the store that was used before ({Ids}), so fencing tokens can repeat. If that is a mistake, stop now, "
-            + "and correct the address or restore a backup. Set Actors:Storage:ExpectedId to refuse such a start.")]
-    private partial void LogOtherStore(string place, string ids);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -37,7 +37,10 @@ internal sealed partial class StoreMembers : IAsyncDisposable
             ExpectedId = options.ExpectedId,
         };
         Leases = new LongLeases(options, time, logger);
-        Marks = new HighWaterMarks(databases, router, logger);
+        Marks = new HighWaterMarks(databases, router, logger)
+        {
+            RefusesOtherStore = options.IsProduction && string.IsNullOrWhiteSpace(options.ExpectedId),
+        };
         Recovery = new StoreRecovery(_members, router, Leases, time, logger);
     }
 

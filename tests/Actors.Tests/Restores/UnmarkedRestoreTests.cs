@@ -65,6 +65,27 @@ public sealed class UnmarkedRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task In_production_a_store_whose_file_was_lost_starts_only_when_the_new_one_is_expected()
+    {
+        await WriteAsync();
+        File.Delete(Live);
+
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => StartInProductionAsync(expectedId: null));
+        await Assert.ThrowsAsync<ActorsSetupException>(() => StartInProductionAsync(expectedId: null));
+
+        Assert.Contains("is not the store that was used here before", refused.Message, StringComparison.Ordinal);
+        await StartInProductionAsync(refused.Message.Split(' ')[^1].TrimEnd('.'));
+
+        async Task StartInProductionAsync(string? expectedId)
+        {
+            var database = new SqliteDatabase(new SqliteStorageOptions { Path = Live }, TimeProvider.System);
+            var options = new RecordStoreOptions { IsProduction = true, ExpectedId = expectedId };
+            await using var store = new RecordStore([database], options, TimeProvider.System);
+            await store.MigrateAsync(Cancel);
+        }
+    }
+
+    [Fact]
     public async Task A_store_that_is_not_the_expected_one_is_refused_and_stays_empty()
     {
         var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => StartAsync(("ExpectedId", "0badf00d")));

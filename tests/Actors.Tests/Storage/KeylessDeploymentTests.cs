@@ -20,7 +20,7 @@ public sealed class KeylessDeploymentTests
         builder.UseOrleans(silo => silo.UseLocalhostClustering().AddActors());
         using var host = builder.Build();
 
-        Assert.Equal(requiresKey, host.Services.GetRequiredService<IOptions<RecordStoreOptions>>().Value.RequiresKey);
+        Assert.Equal(requiresKey, host.Services.GetRequiredService<IOptions<RecordStoreOptions>>().Value.IsProduction);
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class KeylessDeploymentTests
         await using var host = await ActorsTestHost.StartAsync(silo: silo =>
         {
             silo.Configuration["Actors:Outbound:Allow:0"] = "127.0.0.1";
-            silo.Services.PostConfigure<RecordStoreOptions>(store => store.RequiresKey = true);
+            silo.Services.PostConfigure<RecordStoreOptions>(store => store.IsProduction = true);
         });
         string[] documents =
         [

@@ -129,7 +129,7 @@ public sealed class KeylessSiloTests(SharedPostgres postgres) : IDisposable
 
     private async Task<RecordStore> OpenAsync(IRecordDatabase database, string[] keys, bool requiresKey = false)
     {
-        var options = new RecordStoreOptions { SecretKeys = keys, RequiresKey = requiresKey };
+        var options = new RecordStoreOptions { SecretKeys = keys, IsProduction = requiresKey };
         var store = new RecordStore([database], options, TimeProvider.System, _logger);
         await store.MigrateAsync(Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
         return store;

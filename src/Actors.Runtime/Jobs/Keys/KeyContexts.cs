@@ -17,7 +17,7 @@ internal sealed partial class KeyContexts(ILogger<KeyContexts> logger)
         + "If the tenants mean the same job, enqueue it inside ActorsContext.Leave().");
 
     internal static bool AreOfTwoTenants(ActorsContext one, ActorsContext other)
-        => HaveTenants(one, other) && !TenantOf(one).SequenceEqual(TenantOf(other));
+        => HaveTenants(one, other) && !one.Tenant.SequenceEqual(other.Tenant);
 
     /// <summary>Whether two contexts differ, and do not both name their tenant. Another of their values could be one.</summary>
     internal static bool MayHideTenants(ActorsContext one, ActorsContext other) => !one.Equals(other) && !HaveTenants(one, other);
@@ -28,10 +28,7 @@ internal sealed partial class KeyContexts(ILogger<KeyContexts> logger)
         if (_warned.TryAdd(name, true)) LogMerged(name, key, string.Join(", ", ActorsContext.Current.Keys));
     }
 
-    private static bool HaveTenants(ActorsContext one, ActorsContext other) => TenantOf(one).Any() && TenantOf(other).Any();
-
-    private static IEnumerable<KeyValuePair<string, string>> TenantOf(ActorsContext context)
-        => context.Where(value => value.Key.Contains("tenant", StringComparison.OrdinalIgnoreCase));
+    private static bool HaveTenants(ActorsContext one, ActorsContext other) => one.Tenant.Any() && other.Tenant.Any();
 
     [LoggerMessage(
         Level = LogLevel.Warning,

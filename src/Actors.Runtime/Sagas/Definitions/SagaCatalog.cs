@@ -58,7 +58,7 @@ internal sealed partial class SagaCatalog(
     /// <exception cref="DefinitionException">The version does not fit them.</exception>
     internal void CheckNew(JsonBlueprint blueprint)
     {
-        var refusesSecrets = storage.Value is { RequiresKey: true, SecretKeys.Count: 0 };
+        var refusesSecrets = storage.Value is { IsProduction: true, SecretKeys.Count: 0 };
         if (refusesSecrets && blueprint.HasSecret) throw new DefinitionException("", ClearTextGuard.KeyMissing);
         if (DerivedNonces.Validate(blueprint.Plan, options.Value.KeySecret) is { } fault)
         {
