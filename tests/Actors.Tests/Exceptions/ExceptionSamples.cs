@@ -13,6 +13,9 @@ internal static class ExceptionSamples
     internal static IReadOnlyDictionary<string, Type> Types { get; } = Assemblies
         .SelectMany(assembly => assembly.GetTypes())
         .Where(type => type.IsAssignableTo(typeof(Exception)))
+
+        // No grain runs in a host whose start is refused.
+        .Where(type => type != typeof(Actors.Hosting.StartRefusedException))
         .ToDictionary(type => type.Name);
 
     internal static Exception Create(string name)

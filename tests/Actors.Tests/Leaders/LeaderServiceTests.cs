@@ -21,7 +21,7 @@ public sealed class LeaderServiceTests
     public async Task Stopping_the_leading_host_hands_over_at_once_and_only_after_its_work_has_ended()
     {
         await using var node = await ActorsTestHost.StartAsync();
-        var board = new Board();
+        var board = new LeaderBoard();
         using var first = await StartAsync(node, board, "first");
         await board.WaitAsync("first starts in 1", Cancel);
         using var second = await StartAsync(node, board, "second");
@@ -43,7 +43,7 @@ public sealed class LeaderServiceTests
     public async Task A_service_that_throws_gives_up_its_term_and_is_started_anew_in_a_later_one()
     {
         await using var node = await ActorsTestHost.StartAsync();
-        var board = new Board { Throws = true };
+        var board = new LeaderBoard { Throws = true };
         board.MayEnd.SetResult();
         using var host = await StartAsync(node, board, "only");
         await board.WaitAsync("only starts in 3", Cancel);
@@ -55,7 +55,7 @@ public sealed class LeaderServiceTests
     public async Task A_service_is_told_to_stop_before_its_term_is_lost_when_heartbeats_hang()
     {
         var fakes = new LeaderFakes();
-        var board = new Board();
+        var board = new LeaderBoard();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         using var host = HostOf(fakes, services, new LeaderServiceOptions());
         await host.StartAsync(Cancel);
@@ -84,7 +84,7 @@ public sealed class LeaderServiceTests
     public async Task A_service_that_still_runs_when_its_term_is_lost_ends_the_process_if_so_configured(OverrunAction onOverrun)
     {
         var fakes = new LeaderFakes();
-        var board = new Board();
+        var board = new LeaderBoard();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         var ended = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var logger = new Lines();
@@ -116,7 +116,7 @@ public sealed class LeaderServiceTests
     public async Task A_service_that_stops_in_time_is_no_overrun()
     {
         var fakes = new LeaderFakes();
-        var board = new Board();
+        var board = new LeaderBoard();
         board.MayEnd.SetResult();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         var failed = false;
@@ -139,7 +139,7 @@ public sealed class LeaderServiceTests
     public async Task How_the_service_ended_is_told_and_only_what_it_threw_by_itself_is_an_error(string what, string end)
     {
         var fakes = new LeaderFakes();
-        var board = new Board
+        var board = new LeaderBoard
         {
             Instead = async stopping =>
             {
@@ -166,7 +166,7 @@ public sealed class LeaderServiceTests
     public async Task A_campaign_that_is_refused_is_told_and_tried_again_after_the_pause()
     {
         var fakes = new LeaderFakes();
-        var board = new Board();
+        var board = new LeaderBoard();
         board.MayEnd.SetResult();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         var logger = new Lines();
@@ -189,7 +189,7 @@ public sealed class LeaderServiceTests
     {
         await using var node = await ActorsTestHost.StartAsync();
         await node.Client.Leaders.SetPolicyAsync("work", new LeaderPolicy { Preemption = true, YieldGrace = TimeSpan.FromMinutes(10) }, Cancel);
-        var board = new Board();
+        var board = new LeaderBoard();
         board.MayEnd.SetResult();
         using var first = await StartAsync(node, board, "first", Patient with { Ttl = TimeSpan.FromSeconds(3) });
         await board.WaitAsync("first starts in 1", Cancel);
@@ -206,7 +206,7 @@ public sealed class LeaderServiceTests
     public async Task Controller_runtime_1132_the_lease_is_not_released_while_the_work_still_runs()
     {
         var fakes = new LeaderFakes();
-        var board = new Board();
+        var board = new LeaderBoard();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         using var host = HostOf(fakes, services, new LeaderServiceOptions());
         await host.StartAsync(Cancel);
@@ -234,7 +234,7 @@ public sealed class LeaderServiceTests
             if (request.SeenVersion is not null) await Task.Delay(request.Wait, fakes.Time);
             return FakeLeaderGrain.Describe(7, "b", 11);
         };
-        var board = new Board();
+        var board = new LeaderBoard();
         await using var services = new ServiceCollection().AddSingleton(board).BuildServiceProvider();
         using var host = HostOf(fakes, services, new LeaderServiceOptions());
         await host.StartAsync(Cancel);
@@ -250,7 +250,7 @@ public sealed class LeaderServiceTests
     {
         await using var database = new FaultyDatabase(new MemoryDatabase(TimeProvider.System), TimeProvider.System);
         await using var node = await ActorsTestHost.StartAsync(actors => actors.UseDatabase(database));
-        var board = new Board();
+        var board = new LeaderBoard();
         board.MayEnd.SetResult();
         using var first = await StartAsync(node, board, "first");
         await board.WaitAsync("first starts in 1", Cancel);
@@ -291,7 +291,7 @@ public sealed class LeaderServiceTests
             "work", options, fakes.Leaders, services.GetRequiredService<IServiceScopeFactory>(), fakes.Time, logger ?? new Lines());
     }
 
-    private static async Task<IHost> StartAsync(ActorsTestHost node, Board board, string candidate, CampaignOptions? campaign = null)
+    private static async Task<IHost> StartAsync(ActorsTestHost node, LeaderBoard board, string candidate, CampaignOptions? campaign = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddSingleton(board).AddSingleton(node.Grains).AddActorsClient();
@@ -310,53 +310,7 @@ public sealed class LeaderServiceTests
         () => node.Client.Leaders.DescribeAsync("work", Cancel),
         role => role.Candidates.Any(waiting => waiting.Id == candidate));
 
-    /// <summary>What the workers did, in order.</summary>
-    internal sealed class Board
-    {
-        private readonly List<string> _lines = [];
-        private long? _firstTerm;
-
-        internal TaskCompletionSource MayEnd { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        internal bool Throws { get; init; }
-
-        /// <summary>What the workers do in the place of waiting; null if they wait.</summary>
-        internal Func<CancellationToken, Task>? Instead { get; init; }
-
-        internal TimeSpan RemainingAtStop { get; set; }
-
-        internal IReadOnlyList<string> Lines
-        {
-            get
-            {
-                lock (_lines) return [.. _lines];
-            }
-        }
-
-        /// <summary>Counts from the first term that a worker has had.</summary>
-        internal long NumberOf(long term)
-        {
-            lock (_lines) return term - (_firstTerm ??= term) + 1;
-        }
-
-        internal void Write(string line)
-        {
-            lock (_lines) _lines.Add(line);
-        }
-
-        internal async Task WaitAsync(string line, CancellationToken cancellationToken)
-        {
-            using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limited.CancelAfter(Eventually.DefaultTimeout);
-            while (!Lines.Contains(line))
-            {
-                if (limited.IsCancellationRequested) Assert.Fail($"Waited 30 s for '{line}'; there is: {string.Join(", ", Lines)}.");
-                await Task.Delay(10, CancellationToken.None);
-            }
-        }
-    }
-
-    internal sealed class Worker(Board board) : ILeaderService
+    internal sealed class Worker(LeaderBoard board) : ILeaderService
     {
         public async Task RunAsync(LeaderContext context, CancellationToken stopping)
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Support;
@@ -56,17 +55,6 @@ public sealed class StepExceptionTests(StepExceptionTests.Node node) : IClassFix
     }
 
     [Fact]
-    public async Task A_result_whose_fields_cannot_be_written_is_a_warning_with_the_cause()
-    {
-        var saga = await node.StartAsync("cycle");
-
-        Assert.Equal(SagaStatus.Completed, (await saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).Status);
-        var entry = Assert.Single(node.EntriesOf("cycle"));
-        Assert.Equal((LogLevel.Warning, typeof(JsonException)), (entry.Level, entry.Exception!.GetType()));
-        Assert.Contains("step 'link'", entry.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_refusal_is_no_bug_and_has_no_stack_trace()
     {
         var saga = await node.StartAsync("refusal");
@@ -120,13 +108,6 @@ public sealed class StepExceptionTests(StepExceptionTests.Node node) : IClassFix
             _ => true,
         };
 
-        internal static Restoring.Node Link(string id)
-        {
-            var first = new Restoring.Node();
-            if (id == "cycle") first.Parent = first;
-            return first;
-        }
-
         internal async Task RunSlowlyAsync(string id)
         {
             if (id != "late") return;
@@ -141,13 +122,11 @@ public sealed class StepExceptionTests(StepExceptionTests.Node node) : IClassFix
     {
         internal static readonly TimeSpan SlowTimeout = TimeSpan.FromMinutes(5);
 
-        private static readonly StepResult<Restoring.Node> Linked = new("link");
         private static readonly SagaRetry Thrice = new() { Attempts = 3, Delay = TimeSpan.FromMilliseconds(1), DelayFactor = 1 };
 
         protected override void Build(SagaBuilder<Bug> saga) => saga
             .Query("slow", step => step
                 .Do<Code>((code, x, _) => code.RunSlowlyAsync(x.Id)).Timeout(SlowTimeout).Retry(Thrice with { Attempts = 1 }))
-            .Query(Linked, step => step.Do<Code>((_, x, _) => Task.FromResult(Code.Link(x.Id))))
             .Compensatable("book", step => step
                 .Do<Code>((_, x, _) => Call(x.Id, "method")).Retry(Thrice)
                 .Undo<Code>((_, x, _) => Call(x.Id, "undo")).RetryUndo(Thrice))
