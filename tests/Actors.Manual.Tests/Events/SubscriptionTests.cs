@@ -84,8 +84,8 @@ public sealed class SubscriptionTests
     {
         await using var host = await ActorsTestHost.StartAsync();
         var actors = host.Client;
-        var payments = new EventSelection("entity/wallet", ["paid"]);
-        await actors.Subscriptions.OpenAsync("receipts", new OpenSubscription(payments, From: "") { To = new() { IsPulled = true } });
+        var documents = new EventSelection("entity/document", []);
+        await actors.Subscriptions.OpenAsync("receipts", new OpenSubscription(documents, From: "") { To = new() { IsPulled = true } });
 
         await actors.Subscriptions.ActAsync("receipts", new ActOnSubscription { Verb = SubscriptionVerb.Pause, Reason = "No paper." });
         var receipts = await actors.Subscriptions.DescribeAsync("receipts");        // Status, Lag and Failed.

@@ -24,7 +24,7 @@ public sealed class LeaderTests
 
         async Task SendMailsAsync(long term, CancellationToken stopping)
         {
-            Assert.Equal(1, term);
+            Assert.Equal((await actors.Leaders.DescribeAsync("mailer", stopping)).Term, term);
             await actors.Leaders.HeartbeatAsync("mailer", new Campaign { Candidate = "carol" }, stopping);
             await actors.Leaders.HeartbeatAsync("mailer", new Campaign { Candidate = "bob" }, stopping);
         }

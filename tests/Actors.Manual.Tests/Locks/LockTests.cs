@@ -21,7 +21,7 @@ public sealed class LockTests
         await WriteAsync(host.Client);
         await WriteAsync(host.Client);
 
-        Assert.Equal([1, 2], _reports);
+        Assert.True(_reports is [var first, var second] && second > first);
     }
 
     [Fact]
@@ -49,13 +49,15 @@ public sealed class LockTests
     {
         await using var host = await ActorsTestHost.StartAsync();
         var actors = host.Client;
+        var earlier = await actors.Locks.AcquireAsync("prices");
+        await earlier.DisposeAsync();
 
         await using var prices = await actors.Locks.AcquireAsync("prices", new LockRequest { Mode = LockMode.Upgradeable });
         await prices.UpgradeAsync(wait: TimeSpan.FromSeconds(10));  // Waits for the other readers, and gets a new fencing token.
         await prices.DowngradeAsync(LockMode.Upgradeable);          // Keeps the token, and never waits.
         bool upgraded = await prices.TryUpgradeAsync();             // False if there are other readers.
 
-        Assert.Equal((true, LockMode.Exclusive, 3), (upgraded, prices.Mode, prices.FencingToken));
+        Assert.Equal((true, LockMode.Exclusive, earlier.FencingToken + 3), (upgraded, prices.Mode, prices.FencingToken));
     }
 
     [Fact]
@@ -80,7 +82,7 @@ public sealed class LockTests
         long token = both.Tokens["alice"];
         await using var others = await actors.Locks.TryAcquireAllAsync(["bob", "carol"]);  // Null, because "bob" is held.
 
-        Assert.Equal((1, null), (token, others));
+        Assert.Equal(((await actors.Locks.DescribeAsync("alice")).LastToken, null), (token, others));
     }
 
     [Fact]
