@@ -69,7 +69,7 @@ function openHeldLock(t, seconds, width, owner = 'reporter-1') {
     await page.route('**/v1/locks/report*', async route => {
       const response = await route.fetch();
       const json = await response.json();
-      Object.assign(json.holders[0], { owner, acquiredAt: new Date(now - seconds * 1000) });
+      Object.assign(json.holders[0], { owner, fencingToken: 1, acquiredAt: new Date(now - seconds * 1000) });
       return route.fulfill({ response, json });
     });
   };

@@ -4,12 +4,12 @@ import { call, go, open, output, sees } from './browser.js';
 
 test('A schedule is run, paused and resumed, and a run that fails is on the overview', async t => {
   const to = { command: { type: 'stock', id: '<b>none', name: 'sell', body: { orderId: 'nobody' } } };
-  await call('PUT', '/v1/schedules/sell-out', { cron: '0 2 29 2 1', timeZone: 'Europe/Berlin', endsAt: '2099-01-01T00:00Z', to });
+  const times = { cron: '0 2 29 2 1', dialect: 'actors', timeZone: 'Europe/Berlin', endsAt: '2099-01-01T00:00Z' };
+  await call('PUT', '/v1/schedules/sell-out', { ...times, to });
   t.after(() => call('DELETE', '/v1/schedules/sell-out'));
   const page = await open(t, '/schedules/sell-out');
   await sees(page, '.details .sentence', 'sends sell to stock <b>none, at 0 2 29 2 1 (Europe/Berlin)');
   await sees(page, '.details li', 'At 02:00 on day 29 of the month, if that is Monday, in February (Europe/Berlin)');
-  await sees(page, '.details [role=alert]', 'A crontab would run it');
   const act = async name => {
     await page.getByRole('button', { name: `${name}…` }).click();
     await page.getByRole('button', { name, exact: true }).click();

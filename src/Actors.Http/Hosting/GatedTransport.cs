@@ -42,7 +42,7 @@ internal sealed class GatedTransport(IOptions<SocketTransportOptions> options, I
     private static ConnectionGate CreateGate(IServiceProvider services)
     {
         // The server is created before the host validates its settings. Otherwise only the errors of this section would be reported.
-        services.GetService<IStartupValidator>()?.Validate();
+        services.GetRequiredService<StartGate>().Check();
         var max = ConnectionGate.MaxOf(services.GetRequiredService<IOptions<ActorsHttpOptions>>().Value, OpenFiles.ReadMax());
         return new ConnectionGate(max, services.GetRequiredService<ILogger<ConnectionGate>>());
     }

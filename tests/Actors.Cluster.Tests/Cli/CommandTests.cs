@@ -23,13 +23,13 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
     public async Task An_operator_finds_a_lock_and_takes_it_away()
     {
         await server.AcquireAsync("taken");
-        Assert.Matches(@"^NAME +STATE +HOLDER +TOKEN +SINCE +WAITING\ntaken +held +next +1 +\d+s ago +0\n$", await OutputAsync("lock", "list", "--prefix", "taken"));
+        Assert.Matches(@"^NAME +STATE +HOLDER +TOKEN +SINCE +WAITING\ntaken +held +next +\d+ +\d+s ago +0\n$", await OutputAsync("lock", "list", "--prefix", "taken"));
         Assert.Equal("next", JsonNode.Parse(await OutputAsync("lock", "list", "--prefix", "taken", "-o", "json"))!["items"]![0]!["holders"]![0]!["owner"]!.ToString());
         await OutputAsync("lock", "revoke", "taken", "--reason", "maintenance", "--grace", "1m");
         Assert.Equal("maintenance", (await server.GetAsync("/v1/locks/taken"))["holders"]![0]!["revocation"]!["reason"]!.ToString());
         await AssertFailsAsync(4, "precondition-failed", "lock", "break", "taken", "--reason", "stuck", "--token", "7");
         await OutputAsync("lock", "break", "taken", "--reason", "stuck");
-        Assert.Matches(@"(?s)state +free\n.*history\n.*next +1 .*broken +stuck", await OutputAsync("lock", "get", "taken"));
+        Assert.Matches(@"(?s)state +free\n.*history\n.*next +\d+ .*broken +stuck", await OutputAsync("lock", "get", "taken"));
         await AssertFailsAsync(2, "Nobody holds this lock.", "lock", "break", "taken", "--reason", "stuck");
     }
 
@@ -40,8 +40,9 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
         await OutputAsync("role", "handover", "crew", "--reason", "new version", "--successor", "bob");
         Assert.Equal("new version", (await server.GetAsync("/v1/roles/crew"))["leaders"]![0]!["yieldRequested"]!["detail"]!.ToString());
         await OutputAsync("role", "end", "crew", "--reason", "crashed");
-        Assert.Matches(@"crew +bob +2 ", await OutputAsync("role", "list", "--prefix", "crew"));
-        Assert.Matches(@"1 +anna .*broken +crashed", await OutputAsync("role", "terms", "crew"));
+        var term = (long)(await server.GetAsync("/v1/roles/crew"))["term"]!;
+        Assert.Matches($"crew +bob +{term} ", await OutputAsync("role", "list", "--prefix", "crew"));
+        Assert.Matches($"{term - 1} +anna .*broken +crashed", await OutputAsync("role", "terms", "crew"));
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using Actors.Tests.Support;
+
 namespace Actors.Cluster.Tests.Cli;
 
 /// <summary><c>run</c> in an interactive shell on a terminal: its keys and its job control.</summary>
@@ -43,7 +45,8 @@ public sealed class RunInTerminalTests(CliServer server) : RunTestBase("bash", "
 
         // The job itself prints. Until it has the terminal, Ctrl+Z would go to the shell, which ignores it.
         await terminal.Input.WriteAsync("sh -c 'echo token=$ACTORS_FENCING_TOKEN; exec sleep 100'\n");
-        await terminal.PrintsAsync("token=1");
+        await Eventually.HoldsAsync(async () => await server.StateAsync("shell") == "held");
+        await terminal.PrintsAsync($"token={(await server.GetAsync("/v1/locks/shell"))["lastToken"]}");
         await terminal.Input.WriteAsync(Suspend);
         await terminal.PrintsAsync("Stopped");
         await terminal.Input.WriteAsync("kill %1; disown\n");

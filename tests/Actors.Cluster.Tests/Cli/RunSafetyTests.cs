@@ -89,7 +89,8 @@ public sealed class RunSafetyTests(CliServer server) : RunTestBase("bash", "sets
         wire.LoseAnswers();
         var result = await ActorsProcess.RunAsync(new Uri($"http://127.0.0.1:{wire.Port}"), "lock", "run", "--wait", "0", "lost-answer", "--", "echo", "never");
         Assert.Equal((125, ""), (result.Code, result.Output));
-        Assert.Equal(("free", 1), (await server.StateAsync("lost-answer"), (await server.GetAsync("/v1/locks/lost-answer"))["lastToken"]!.GetValue<int>()));
+        var released = await server.GetAsync("/v1/locks/lost-answer/history");
+        Assert.Equal(("free", 1), (await server.StateAsync("lost-answer"), released["items"]!.AsArray().Count));
     }
 
     [Fact]
@@ -98,7 +99,7 @@ public sealed class RunSafetyTests(CliServer server) : RunTestBase("bash", "sets
         using var run = await StartAsync("broken", server.Url);
         using var request = new HttpRequestMessage(HttpMethod.Delete, "/v1/locks/broken/holder") { Content = new StringContent("{\"reason\":\"test\"}") };
         request.Content.Headers.ContentType = new("application/json");
-        request.Headers.Add("If-Match", "\"1\"");
+        request.Headers.Add("If-Match", $"\"{(await server.GetAsync("/v1/locks/broken"))["lastToken"]}\"");
         using var response = await server.Http.SendAsync(request, TestContext.Current.CancellationToken);
         response.EnsureSuccessStatusCode();
         Assert.Equal(123, await run.EndAsync());

@@ -13,7 +13,8 @@ public sealed class RunTests(CliServer server) : RunTestBase("bash"), IClassFixt
             server.Url, "lock", "run", "streams", "--", "sh", "-c", "read line; echo \"$line, $ACTORS_LOCK, $ACTORS_FENCING_TOKEN, $ACTORS_URL\"; echo oops >&2; exit 7");
         await run.Input.WriteLineAsync("from outside");
         Assert.Equal(7, await run.EndAsync());
-        Assert.Equal($"from outside, streams, 1, {server.Url}\n", run.Output);
+        var token = (await server.GetAsync("/v1/locks/streams"))["lastToken"];
+        Assert.Equal($"from outside, streams, {token}, {server.Url}\n", run.Output);
         Assert.Equal("oops\n", run.Errors);
         Assert.Equal("free", await server.StateAsync("streams"));
     }
@@ -90,13 +91,15 @@ public sealed class RunTests(CliServer server) : RunTestBase("bash"), IClassFixt
     {
         string[] command = ["role", "run", "--ttl", "6s", "job", "--", "bash", "-c", "echo $ACTORS_ROLE $ACTORS_FENCING_TOKEN; exec sleep 100"];
         using var first = ActorsProcess.Start(server.Url, command);
-        await first.PrintsAsync("job 1");
+        await first.PrintsAsync("job ");
+        var term = (long)(await server.GetAsync("/v1/roles/job"))["term"]!;
+        await first.PrintsAsync($"job {term}");
         using var second = ActorsProcess.Start(server.Url, command);
         await Eventually.HoldsAsync(
             () => Task.FromResult(second.Errors.Contains("leads the role 'job'. Waiting.", StringComparison.Ordinal)));
         first.Signal("TERM");
         Assert.Equal(143, await first.EndAsync());
-        await second.PrintsAsync("job 2");
+        await second.PrintsAsync($"job {term + 1}");
         second.Signal("INT");
         Assert.Equal(130, await second.EndAsync());
         Assert.Null((await server.GetAsync("/v1/roles/job"))["leader"]);

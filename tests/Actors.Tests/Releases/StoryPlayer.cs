@@ -83,7 +83,7 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
             : await JsonNode.ParseAsync(body, cancellationToken: cancel);
         if (JsonPattern.Differences(step.Has, actual).FirstOrDefault() is { } difference) return difference;
 
-        if (step.Keeps is { } member) keep((string)actual!["items"]![0]![member]!);
+        if (step.Keeps is { } member) keep($"{actual!["items"]![0]![member]}");
         return null;
     }
 
