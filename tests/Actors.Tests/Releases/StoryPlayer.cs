@@ -28,12 +28,16 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
     {
         var kept = "";
         string Fill(string text) => text.Replace("{kept}", kept, StringComparison.Ordinal);
+        JsonNode? FillNumber(JsonNode? body) => body?.ToJsonString() is { } json && json.Contains("{kept}", StringComparison.Ordinal)
+            ? JsonNode.Parse(json.Replace("\"{kept}\"", kept, StringComparison.Ordinal))
+            : body;
         foreach (var written in story.Steps)
         {
             var step = written with
             {
                 Send = Fill(written.Send),
                 Headers = written.Headers?.ToDictionary(header => header.Key, header => Fill(header.Value)),
+                Body = FillNumber(written.Body),
             };
             var tries = 0;
             try
