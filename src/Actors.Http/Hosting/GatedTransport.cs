@@ -27,6 +27,7 @@ internal sealed class GatedTransport(IOptions<SocketTransportOptions> options, I
     {
         services.AddSingleton(CreateGate);
         services.AddSingleton<IStartupFilter>(provider => KeepThrough(provider.GetRequiredService<ConnectionGate>()));
+        StartGate.AddTo(services);
         services.Configure<SocketTransportOptions>(sockets => sockets.Backlog = Math.Max(sockets.Backlog, Backlog));
 
         // In place, because Kestrel prefers later transports, and LoopbackOnly must be asked first.

@@ -67,8 +67,7 @@ internal static class Careless
     [Entity("guest")]
     internal sealed class Guest : Entity<GuestState>, IHandle<Register, string>, IHandle<Visit, string>
     {
-        public HandlerResult<string> Handle(Register command)
-            => Update(new GuestState { FullName = command.Name }, command.Name).Emit(new Registered(command.Name));
+        public HandlerResult<string> Handle(Register command) => Update(new GuestState { FullName = command.Name }, command.Name);
 
         public HandlerResult<string> Handle(Visit command) => Update(State with { Visits = State.Visits + 1 }, State.FullName);
     }

@@ -91,16 +91,18 @@ public sealed class RenameTests
         var seen = new ConcurrentQueue<object>();
         await using (var first = await StartAsync(database, actors => actors.AddEntity<First.Guest>()))
         {
+            var visits = new OpenSubscription(new EventSelection("entity/guest", ["registered"], ""), "")
+            {
+                To = new Destination { Command = new CommandDestination("guest", "visit", Body: "{}"), Attempts = 1 },
+            };
+            await first.Client.Subscriptions.OpenAsync("visits", visits, Cancel);
+            await first.Client.Subscriptions.ActAsync("visits", new ActOnSubscription { Verb = SubscriptionVerb.Pause }, Cancel);
             await first.Client.Entities.Get<First.Guest>("ada").ExecuteAsync(new First.Register("Ada"), cancellationToken: Cancel);
         }
 
         await using (var careless = await SubscribeAsync<Careless.Guest, Careless.Registered>(database, seen))
         {
-            var visits = new OpenSubscription(new EventSelection("entity/guest", ["registered"], ""), "")
-            {
-                To = new Destination { Command = new CommandDestination("guest", "visit", Body: "{}"), Attempts = 1 },
-            };
-            await careless.Client.Subscriptions.OpenAsync("visits", visits, Cancel);
+            await careless.Client.Subscriptions.ActAsync("visits", new ActOnSubscription { Verb = SubscriptionVerb.Resume }, Cancel);
 
             Assert.Contains("[WasNamed(\"name\")] on FullName", (await FailureAsync(careless, "greet")).Error, StringComparison.Ordinal);
             Assert.NotNull((await FailureAsync(careless, "visits")).RetryAt);

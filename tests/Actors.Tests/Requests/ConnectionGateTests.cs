@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -117,7 +118,7 @@ public sealed class ConnectionGateTests(HttpNode node) : IClassFixture<HttpNode>
     [Fact]
     public void A_wrong_limit_does_not_hide_other_wrong_settings()
     {
-        var services = new ServiceCollection().AddLogging();
+        var services = new ServiceCollection().AddSingleton<IConfiguration>(new ConfigurationBuilder().Build()).AddLogging();
         services.AddOptions<ActorsHttpOptions>().Validate(_ => false, "first").ValidateOnStart();
         services.AddOptions<ActorsClientOptions>().Validate(_ => false, "second").ValidateOnStart();
         GatedTransport.AddTo(services);
