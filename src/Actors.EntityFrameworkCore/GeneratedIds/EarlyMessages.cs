@@ -39,8 +39,8 @@ internal sealed class EarlyMessages(DbContext context)
             if (rows.FindKeyOf(value) is not { } key) continue;
             throw new InvalidOperationException(
                 $"The outbox message for {message.Title} has a 0 or an empty GUID in {value.Description}, and was made before {key} was "
-                + "generated. So it would never get that id. Begin a transaction, save the row, add the message, save again, and commit. "
-                + "If the value means 'none', use null.");
+                + "generated. So it would never get that id. Begin a transaction, save the row, only then make and add the message, "
+                + "save again, and commit. If the value means 'none', use null.");
         }
     }
 }

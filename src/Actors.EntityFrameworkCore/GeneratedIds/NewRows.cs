@@ -2,7 +2,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>The generated keys of the rows that a context has added, and not saved yet.</summary>
+/// <summary>The generated keys of the rows that a context has added.</summary>
 internal sealed class NewRows
 {
     private readonly List<GeneratedKey> _all;
@@ -11,9 +11,12 @@ internal sealed class NewRows
     /// <summary>Those that only the save generates. EF Core has generated the others when it began to track their rows.</summary>
     private readonly HashSet<GeneratedKey> _temporary = [];
 
+    private readonly List<GeneratedKey> _saved;
+
     internal NewRows(DbContext context)
     {
         _all = GeneratedKey.AllOf(context.Model);
+        _saved = _all.FindAll(key => SavedRows.Contains(context, key.Row));
         var keysOfRows = _all.ToLookup(key => key.Row);
         foreach (var entry in context.ChangeTracker.Entries().Where(entry => entry.State == EntityState.Added))
         {
@@ -26,17 +29,18 @@ internal sealed class NewRows
     internal GeneratedKey? FindKeyOf(UnsetValue value)
     {
         if (_added.FirstOrDefault(key => key.IsNamedBy(value)) is { } named) return named;
+        if (_saved.Find(key => key.IsNamedExactlyBy(value)) is { } saved) return saved;
 
         var isOfOtherRow = _all.Exists(key => key.IsNamedWithRow(value));
         return isOfOtherRow ? null : _temporary.FirstOrDefault(key => key.MayBe(value));
     }
 
-    /// <summary>Returns the key that a result has copied too early, or null. A bare value is an id if it has that type.</summary>
+    /// <summary>Returns the key that a result has copied too early, or null. A bare value is an id if its type can hold one.</summary>
     internal GeneratedKey? FindKeyOf(object result, UnsetValue value)
     {
         var isBare = value is { Name: "", IsWhole: true };
-        return isBare ? _added.FirstOrDefault(key => HasType(key.Property.ClrType)) : FindKeyOf(value);
+        return isBare ? _added.FirstOrDefault(key => key.TypesOfCopies(value).Any(HasType)) : FindKeyOf(value);
 
-        bool HasType(Type key) => key.IsInstanceOfType(result) || typeof(IEnumerable<>).MakeGenericType(key).IsInstanceOfType(result);
+        bool HasType(Type copy) => copy.IsInstanceOfType(result) || typeof(IEnumerable<>).MakeGenericType(copy).IsInstanceOfType(result);
     }
 }

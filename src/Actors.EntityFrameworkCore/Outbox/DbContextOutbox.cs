@@ -34,7 +34,7 @@ internal sealed class DbContextOutbox : IDisposable
         {
             IsInTestHost = HostKinds.Of(services) == HostKind.Test,
         };
-        Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher()];
+        Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher(), new SavedRows()];
     }
 
     /// <summary>Is raised when this process has stored the failure of a message.</summary>

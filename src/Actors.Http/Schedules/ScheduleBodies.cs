@@ -39,7 +39,7 @@ internal static class ScheduleBodies
     private static ScheduleStatus StatusOf(ScheduleDescription description) => description switch
     {
         { IsPaused: true } => ScheduleStatus.Paused,
-        { Next.IsEmpty: true } => ScheduleStatus.Ended,
+        { Next.IsEmpty: true, IsOrphaned: false } => ScheduleStatus.Ended,
         _ => ScheduleStatus.Active,
     };
 

@@ -14,7 +14,9 @@ internal static partial class ContainerMounts
 
         var isOwnFileSystem = nearest.Place == "/";
         var isEmptyDir = nearest.Source.Contains("/kubernetes.io~empty-dir/", StringComparison.Ordinal);
-        return isOwnFileSystem || nearest.IsInMemory || isEmptyDir || AnonymousVolume().IsMatch(nearest.Source);
+        var isAnonymousVolume = AnonymousVolume().IsMatch(nearest.Source);
+        var endsWithContainer = isOwnFileSystem || isEmptyDir || isAnonymousVolume;
+        return endsWithContainer || nearest.IsInMemory;
     }
 
     /// <summary>Whether the folder is lost when the machine restarts.</summary>

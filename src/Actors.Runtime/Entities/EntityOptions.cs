@@ -46,8 +46,35 @@ internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> reg
             if (own.Ttl is { } ttl) check.Range($"{nameof(options.Types)}:{type}:{nameof(own.Ttl)}", ttl, EntityRules.TtlMin, EntityRules.TtlMax);
         }
 
-        List<string> wrong = [.. check.Result().Failures ?? [], .. FindConflicts(options), .. EntityRegistry.Check(registrations, options)];
+        List<string> wrong =
+        [
+            .. check.Result().Failures ?? [],
+            .. FindConflicts(options),
+            .. FindMisspeltTypes(options),
+            .. EntityRegistry.Check(registrations, options),
+        ];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
+    }
+
+    /// <summary>Whether one letter differs, or two have changed places.</summary>
+    private static bool IsSlipOf(string given, string type) => KnownSettings.Distance(given, type) switch
+    {
+        1 => true,
+        2 => given.Order().SequenceEqual(type.Order()),
+        _ => false,
+    };
+
+    /// <summary>Any other unknown name can be a type of another silo, or of the build before a rollback.</summary>
+    private IEnumerable<string> FindMisspeltTypes(EntityOptions options)
+    {
+        var attributes = registrations.Select(registration => Attribute.GetCustomAttribute(registration.Entity, typeof(EntityAttribute)));
+        var types = attributes.OfType<EntityAttribute>().Select(attribute => attribute.Type).ToList();
+        return from key in options.Types.Keys
+               let given = EntityOptions.TypeOf(key)
+               where !types.Contains(given)
+               let meant = types.Find(type => IsSlipOf(given, type))
+               where meant is not null
+               select $"Actors:Entities:Types:{key} names no entity type. Did you mean '{meant}'?";
     }
 
     private static IEnumerable<string> FindConflicts(EntityOptions options)

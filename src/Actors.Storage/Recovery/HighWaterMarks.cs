@@ -66,8 +66,8 @@ internal sealed partial class HighWaterMarks(IReadOnlyList<IStoreDriver> databas
 
     private Exception RefuseOtherStore(IEnumerable<string> earlierIds) => databases[0].Member.Refuse(
         $"{databases[0].Member.Place} is not the store that was used here before ({string.Join(", ", earlierIds)}), so it lacks that "
-        + "store's locks, jobs and entities. Correct the address, or restore a backup into an empty place. To go on with this store, "
-        + $"set Actors:Storage:ExpectedId to {databases[0].Id}.");
+        + "store's locks, jobs and entities. Correct the address. Or, if this store is new, remove it and restore a backup. "
+        + $"To go on with this store, set Actors:Storage:ExpectedId to {databases[0].Id}.");
 
     private async Task<IReadOnlyDictionary<string, string>> ReadAsync(IStoreWitness witness, CancellationToken cancellationToken)
     {

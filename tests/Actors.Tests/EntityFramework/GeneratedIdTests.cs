@@ -34,6 +34,10 @@ public sealed class GeneratedIdTests : IDisposable
     [InlineData("list")]
     [InlineData("nested row")]
     [InlineData("link")]
+    [InlineData("sentence")]
+    [InlineData("number sign")]
+    [InlineData("number")]
+    [InlineData("foreign key")]
     [InlineData("job id")]
     [InlineData("job key")]
     [InlineData("tag")]
@@ -89,12 +93,13 @@ public sealed class GeneratedIdTests : IDisposable
         _db.Enqueue(new Mail { Discount = 0, Paid = 0, Text = "0 items at 0.50, v1.0" });
         _db.Enqueue(new Mail { CustomerId = 0, VoucherId = Guid.Empty });
         _db.Enqueue(new Mail { CustomerId = 7, Order = 0 });
+        _db.Enqueue(new Mail { TenantId = 0, Text = "Open orders 0" });
         _db.Enqueue(new Mail(), new JobOptions { Id = "import-17-0" });
         _db.SendCommand("shard-0", new Append("0"));
 
         _db.SaveChanges();
 
-        Assert.Equal(4, _db.GetEnqueuedJobs<Mail>().Count);
+        Assert.Equal(5, _db.GetEnqueuedJobs<Mail>().Count);
     }
 
     [Fact]
@@ -115,6 +120,8 @@ public sealed class GeneratedIdTests : IDisposable
     [InlineData("ids", true)]
     [InlineData("record", true)]
     [InlineData("text", true)]
+    [InlineData("id as text", true)]
+    [InlineData("id as a wider number", true)]
     [InlineData("saved id", false)]
     [InlineData("row", false)]
     [InlineData("discount", false)]
@@ -134,9 +141,11 @@ public sealed class GeneratedIdTests : IDisposable
             if (result == "saved id") _db.SaveChanges();
             return result switch
             {
-                "ids" => new List<long> { order.Id },
+                "ids" => new List<int> { order.Id },
                 "record" => new Mail { OrderId = order.Id },
                 "text" => $"orders/{order.Id}",
+                "id as text" => $"{order.Id}",
+                "id as a wider number" => (long)order.Id,
                 "row" => new { Order = order, Count = 0 },
                 "discount" => 0m,
                 "record with a discount" => new Mail { Discount = 0 },
@@ -158,6 +167,10 @@ public sealed class GeneratedIdTests : IDisposable
             "list" => () => _db.Enqueue(new Mail { OrderIds = [7, order.Id] }),
             "nested row" => () => _db.Enqueue(new Mail { Row = order }),
             "link" => () => _db.Enqueue(new Mail { Text = $"https://shop.example/orders/{order.Id}" }),
+            "sentence" => () => _db.Enqueue(new Mail { Text = $"Your order {order.Id} has shipped." }),
+            "number sign" => () => _db.Enqueue(new Mail { Text = $"Order #{order.Id}" }),
+            "number" => () => _db.Enqueue(new Mail { OrderNumber = order.Id }),
+            "foreign key" => () => _db.Enqueue(new Mail { SaleId = order.Id }),
             "job id" => () => _db.Enqueue(new Mail(), new JobOptions { Id = $"mail-{order.Id}" }),
             "job key" => () => _db.Enqueue(new Mail(), new JobOptions { Key = $"{order.Id}" }),
             "tag" => () => _db.Enqueue(new Mail(), new JobOptions { Tags = [$"order:{order.Id}"] }),
@@ -181,7 +194,9 @@ public sealed class GeneratedIdTests : IDisposable
 
     private sealed class Order
     {
-        public long Id { get; set; }
+        public int Id { get; set; }
+
+        public int TenantId { get; set; }
     }
 
     private sealed class Customer
@@ -192,13 +207,23 @@ public sealed class GeneratedIdTests : IDisposable
     private sealed class Voucher
     {
         public Guid Id { get; set; }
+
+        public Order? Sale { get; set; }
+
+        public int? SaleId { get; set; }
     }
 
     private sealed record Mail
     {
         public long? OrderId { get; init; }
 
+        public long? OrderNumber { get; init; }
+
         public long? PurchaseId { get; init; }
+
+        public long? SaleId { get; init; }
+
+        public long? TenantId { get; init; }
 
         public long? CustomerId { get; init; }
 

@@ -50,6 +50,23 @@ public sealed class ProductionStartTests : IDisposable
     }
 
     [Theory]
+    [InlineData("Actors:Sagas:Lease=300", "Actors__Sagas__Lease")]
+    [InlineData("Actors:Client:CallTimeout=300", "Actors__Client__CallTimeout")]
+    [InlineData("Actors:Clustering:Provider=Postgres", "actors_postgres")]
+    [InlineData("Actors:Entities:Types:conter:Ttl=1d", "Did you mean 'counter'?")]
+    public async Task One_invalid_value_hides_no_other_fault(string setting, string expected)
+    {
+        var builder = CreateBuilder(setting, "Actors:Jobs:ConcurencyMax=2");
+        builder.AddActorsServer();
+
+        var faults = await FindFaultsAsync(builder);
+
+        Assert.All(
+            new[] { expected, Token, "Actors__Jobs__ConcurrencyMax" },
+            text => Assert.Contains(faults, fault => fault.Contains(text, StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("Production", "http://127.0.0.1:0")]
     [InlineData("Staging", "http://unix:/FOLDER/actors.sock")]
     public async Task An_open_API_is_refused_on_every_address_before_anything_is_written(string environment, string url)

@@ -46,7 +46,7 @@ public sealed class RecurringJobTests : IAsyncLifetime
 
         Assert.Equal(["removed"], await OrphansAsync());
         var body = await _host.Http.GetFromJsonAsync<JsonNode>("/v1/schedules/removed", Cancel);
-        Assert.True((bool?)body!["orphaned"]);
+        Assert.Equal((true, "active"), ((bool?)body!["orphaned"], (string?)body["status"]));
         Assert.False((await Schedules.PutAsync("removed", Rare, Cancel)).IsOrphaned);
     }
 

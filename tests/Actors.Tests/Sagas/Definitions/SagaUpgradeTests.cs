@@ -24,12 +24,32 @@ public sealed class SagaUpgradeTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData("""{"id":"t-1"}""")]
-    [InlineData("""{"id":"t-1","note":"by the window"}""")] // The newer build knows the member; the older one refuses such a start.
-    [SagaScenario(68)]
-    public async Task A_saga_of_the_newer_build_is_finished_by_the_older_one_and_found_again_by_the_newer(string input)
+    [Fact]
+    public async Task A_saga_that_uses_a_member_of_the_newer_build_waits_for_that_build()
     {
+        await using var database = new MemoryDatabase(TimeProvider.System);
+        await using (var newer = await StartAsync<TripNext>(database))
+        {
+            await newer.Client.Sagas.StartAsync<TripNext>("t-1", new TripWithNote("t-1", "by the window"), cancellationToken: Cancel);
+            await CountedAsync(newer);
+        }
+
+        await using (var older = await StartAsync<TripNow>(database))
+        {
+            await RestockAsync(older);
+            var waiting = await UntilAsync(older, saga => saga.Status != SagaStatus.Running);
+            Assert.Equal((SagaStatus.Waiting, SagaErrorCodes.Unreadable), (waiting.Status, waiting.Error?.Code));
+        }
+
+        await using var again = await StartAsync<TripNext>(database);
+        Assert.Equal(SagaStatus.Completed, (await UntilAsync(again, saga => saga.IsFinal)).Status);
+    }
+
+    [Fact]
+    [SagaScenario(68)]
+    public async Task A_saga_of_the_newer_build_is_finished_by_the_older_one_and_found_again_by_the_newer()
+    {
+        var input = """{"id":"t-1"}""";
         await using var database = new MemoryDatabase(TimeProvider.System);
         await using (var newer = await StartAsync<TripNext>(database))
         {
@@ -40,7 +60,7 @@ public sealed class SagaUpgradeTests
         await using (var older = await StartAsync<TripNow>(database))
         {
             await RestockAsync(older);
-            Assert.Equal(SagaStatus.Completed, (await older.Client.Sagas.Get("upgraded-trip", "t-1").ResultAsync(Cancel)).Status);
+            Assert.Equal(SagaStatus.Completed, (await UntilAsync(older, saga => saga.IsFinal)).Status);
         }
 
         await using var again = await StartAsync<TripNext>(database);
@@ -96,7 +116,7 @@ public sealed class SagaUpgradeTests
         }
 
         await using var mended = await StartAsync<TripNow>(database);
-        Assert.Equal(SagaStatus.Completed, (await mended.Client.Sagas.Get("upgraded-trip", "t-1").ResultAsync(Cancel)).Status);
+        Assert.Equal(SagaStatus.Completed, (await UntilAsync(mended, saga => saga.IsFinal)).Status);
     }
 
     [Theory]
