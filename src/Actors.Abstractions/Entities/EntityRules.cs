@@ -46,9 +46,6 @@ internal static class EntityRules
         ? Invalid($"An entity can have at most {TagsMax} tags.")
         : tags.Select(tag => LeaseRules.ValidateText("tag", tag, 1, TagLengthMax)).FirstOrDefault(refusal => refusal is not null);
 
-    /// <summary>Whether <see cref="Validate"/> accepts these conditions.</summary>
-    internal static bool AreValid(long? ifVersion, Fence? fence) => (ValidateFence(fence) ?? ValidateVersion(ifVersion)) is null;
-
     private static Refusal? ValidateRequestId(string? id) => id is null ? null : LeaseRules.ValidateText("request id", id, 1, RequestIdLengthMax);
 
     private static Refusal? ValidateRetention(TimeSpan? retention) => retention is { } kept && (kept < RetentionMin || kept > RetentionMax)

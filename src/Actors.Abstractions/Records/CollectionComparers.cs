@@ -61,7 +61,7 @@ internal static class CollectionComparers
         return owner is null ? collection : Unwrap(owner);
     }
 
-    private static bool IsKeysOfDictionary(Type type) => IsOfFramework(type) && type.Name is "KeyCollection" or "KeyList";
+    private static bool IsKeysOfDictionary(Type type) => type.Name is "KeyCollection" or "KeyList" && IsOfFramework(type);
 
     private static Slot[] SlotsOf(object collection) => Slots.GetOrAdd(collection.GetType(), static type => [.. FindSlots(type)]);
 

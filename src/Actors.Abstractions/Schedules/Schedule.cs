@@ -50,7 +50,7 @@ public sealed record Schedule([property: Id(0)] ScheduleTarget Target)
 
     /// <summary>
     /// The scheduler that <see cref="Cron"/> was written for. Default: null, a form that only one has is read as that one reads it. Others
-    /// are read as <see cref="CronDialect.Actors"/>, with a <see cref="ScheduleDescription.Warning"/> if that makes a difference.
+    /// are read as <see cref="CronDialect.Actors"/>, and are refused if another scheduler would run them at other times.
     /// </summary>
     [Id(5)]
     public CronDialect? Dialect { get; init; }

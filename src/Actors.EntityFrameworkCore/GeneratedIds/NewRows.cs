@@ -25,6 +25,8 @@ internal sealed class NewRows
         }
     }
 
+    internal bool IsEmpty => _added.Count == 0 && _saved.Count == 0;
+
     /// <summary>Returns the key that a value has copied too early, or null.</summary>
     internal GeneratedKey? FindKeyOf(UnsetValue value)
     {

@@ -126,7 +126,7 @@ internal sealed class StepReceipts(
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
 
         // Only now, because a result that holds the row itself gets its id from the save.
-        if (result is not null) RequireIds(result, rows!);
+        if (rows is { IsEmpty: false }) RequireIds(result!, rows);
         return result;
     }
 

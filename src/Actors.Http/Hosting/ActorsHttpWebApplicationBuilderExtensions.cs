@@ -55,9 +55,10 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         var configuration = services.GetRequiredService<IConfiguration>();
         var own = configuration.GetSection("Kestrel");
         var hasOwn = own.GetSection("Certificates").Exists() || own.GetSection("Endpoints").GetChildren().Any(endpoint => endpoint.GetSection("Certificate").Exists());
-        var tls = hasOwn ? null : services.GetService<ClusterTls>();
         kestrel.ConfigureHttpsDefaults(https =>
         {
+            // Not earlier, where an invalid setting would hide the other faults of the start.
+            var tls = hasOwn ? null : services.GetService<ClusterTls>();
             if (tls?.Certificate is not null)
             {
                 https.ServerCertificateSelector = (_, _) => tls.Certificate.TargetCertificate;

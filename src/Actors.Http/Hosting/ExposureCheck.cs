@@ -20,10 +20,10 @@ internal sealed class ExposureCheck(IServiceProvider services, IConfiguration co
         if (!api.IsMapped && !api.HasRoutesWithRights) yield break;
         var http = services.ReadUnvalidated<ActorsHttpOptions>();
         var hasTokens = services.ReadUnvalidated<SecurityOptions>().IsOn;
-        if (!hasTokens && http.AllowUnauthenticated) yield break;
-        if (!hasTokens) yield return Open;
+        if (hasTokens || http.AllowUnauthenticated) yield break;
+        yield return Open;
 
-        // AddressCheck sees all addresses, but only once the server listens. That would cost another start.
+        // Code can replace these addresses, so they alone refuse no start. AddressCheck does, once the server listens.
         if (!api.IsMapped || http.AllowPlain) yield break;
         if (FindAddresses().FirstOrDefault(IsPlain) is { } plain) yield return AddressCheck.ExplainPlain(plain);
     }

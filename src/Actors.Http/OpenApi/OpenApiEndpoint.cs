@@ -23,8 +23,9 @@ internal sealed partial class OpenApiEndpoint(
 
     internal static void Map(IEndpointRouteBuilder root)
     {
-        var endpoint = ActivatorUtilities.CreateInstance<OpenApiEndpoint>(root.ServiceProvider);
-        root.MapMethods("/openapi/v1.json", HeadRequests.Methods, endpoint.ServeAsync)
+        // Its services read options. An invalid one would throw here, and hide the other faults of the start.
+        var endpoint = new Lazy<OpenApiEndpoint>(() => ActivatorUtilities.CreateInstance<OpenApiEndpoint>(root.ServiceProvider));
+        root.MapMethods("/openapi/v1.json", HeadRequests.Methods, (RequestDelegate)(context => endpoint.Value.ServeAsync(context)))
             .ExcludeFromDescription()
 
             // An application that serves a document of its own at this address keeps it.

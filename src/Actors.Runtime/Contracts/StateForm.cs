@@ -84,7 +84,7 @@ internal sealed record StateForm(IReadOnlyList<StateForm.Part> Objects)
         if (added.Count == 0) return null;
         return $"{shape.Name} no longer has '{name}', and has gained '{added[0].Name}'. "
             + $"After a rename, put [WasNamed(\"{name}\")] on {(added is [var only] ? only.CodeName : "the new member")}. "
-            + $"After a removal, {remove}";
+            + $"If its values are still needed, as after a rollback, keep the member. After a removal, {remove}";
     }
 
     private static string? DeclarationsOf(JsonShape shape)

@@ -7,7 +7,7 @@ namespace Actors.Entities;
 
 /// <summary>
 /// The events that an entity class can emit. They have no declaration, so they are found in its code. It finds rather too many, because
-/// it serves warnings.
+/// a subscription to an event that it misses would be refused.
 /// </summary>
 internal sealed class EmittedEvents
 {

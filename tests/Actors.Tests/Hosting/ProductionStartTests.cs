@@ -50,8 +50,17 @@ public sealed class ProductionStartTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Actors:Sagas:Lease=300", "Actors__Sagas__Lease")]
     [InlineData("Actors:Client:CallTimeout=300", "Actors__Client__CallTimeout")]
+    [InlineData("Actors:Clustering:StartTimeout=300", "Actors__Clustering__StartTimeout")]
+    [InlineData("Actors:Clustering:Provider=Postgress", "Actors__Clustering__Provider")]
+    [InlineData("Actors:Http:RequestsMax=many", "Actors__Http__RequestsMax")]
+    [InlineData("Actors:Logging:Format=xml", "Actors__Logging__Format")]
+    [InlineData("Actors:Outbound:Proxy=what", "Actors__Outbound__Proxy")]
+    [InlineData("Actors:Sagas:Lease=300", "Actors__Sagas__Lease")]
+    [InlineData("Actors:Security:Tls:Mode=on", "Actors__Security__Tls__Mode")]
+    [InlineData("Actors:Silo:Port=high", "Actors__Silo__Port")]
+    [InlineData("Actors:Storage:Provider=Postgres", "actors_postgres")]
+    [InlineData("Actors:Storage:RestoreHold=300", "Actors__Storage__RestoreHold")]
     [InlineData("Actors:Clustering:Provider=Postgres", "actors_postgres")]
     [InlineData("Actors:Entities:Types:conter:Ttl=1d", "Did you mean 'counter'?")]
     public async Task One_invalid_value_hides_no_other_fault(string setting, string expected)

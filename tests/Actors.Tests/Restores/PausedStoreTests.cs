@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Actors.Tests.Restores;
 
-/// <summary>What applications and operators see of a store that was restored with --paused.</summary>
+/// <summary>What applications and operators see of a store that was restored, and is paused.</summary>
 [Collection(LongestFirst.Mark + nameof(PausedStoreTests))]
 public sealed class PausedStoreTests
 {

@@ -36,11 +36,7 @@ internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType ty
 
         /// <summary>Returns null if the call has no request id.</summary>
         internal RequestIdentity<CommandReply>? Identify(EntityType type)
-        {
-            if (call.RequestId is null) return null;
-
-            return CommandIdentities.Of(call, type, retention, ReadReceipt);
-        }
+            => call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, ReadReceipt);
 
         internal Decision<EntityState, CommandReply> Decide(RecordImage<EntityState> image, Moment now)
         {

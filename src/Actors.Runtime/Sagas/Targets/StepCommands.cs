@@ -52,7 +52,12 @@ internal static class StepCommands
 
     /// <summary>A request in doubt must still be decided, and a definition in JSON was checked when it was added.</summary>
     private static string? ValidateLifetime(StepCall call, SagaCommand command)
-        => call.Attempt.InDoubt || call.Blueprint is JsonBlueprint ? null : IdempotencyHeader.ValidateLifetime(command);
+    {
+        if (call.Attempt.InDoubt || call.Blueprint is JsonBlueprint) return null;
+
+        // A query may be repeated at any time.
+        return call.Step.Class == SagaStepClass.Query ? null : IdempotencyHeader.ValidateLifetime(command);
+    }
 
     /// <summary>Returns the exception if a class has thrown it. A definition in JSON has no code that a stack trace could show.</summary>
     private static Exception? OfApplication(Exception exception, StepCall call) => call.Blueprint is JsonBlueprint ? null : exception;

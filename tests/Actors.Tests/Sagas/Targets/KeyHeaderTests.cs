@@ -43,6 +43,14 @@ public sealed class KeyHeaderTests
         Assert.Contains("KeyLifetime", StepCommands.Make(call, out _)?.Detail);
     }
 
+    [Fact]
+    public void A_query_needs_no_lifetime()
+    {
+        var asking = new SagaBuilder<Order>().Query("ask", step => step.Do(_ => Named with { KeyLifetime = null }));
+
+        Assert.Null(StepCommands.Make(CallOf(asking), out _));
+    }
+
     [Theory]
     [InlineData(Header, 50, false)]
     [InlineData(Header, 60, true)]
@@ -131,10 +139,11 @@ public sealed class KeyHeaderTests
     private static StepCall UndoOf(StepCall call) => call with { Attempt = call.Attempt with { Undo = true }, Command = null };
 
     private static StepCall CallOf(HttpCommand request, HttpCommand? undo = null, bool ownKeys = true)
+        => CallOf(new SagaBuilder<Order>().Compensatable("pay", step => step.Do(_ => request).Undo(_ => undo ?? Plain)), ownKeys);
+
+    private static StepCall CallOf(SagaBuilder<Order> saga, bool ownKeys = true)
     {
-        var blueprint = new SagaBuilder<Order>()
-            .Compensatable("pay", step => step.Do(_ => request).Undo(_ => undo ?? Plain))
-            .ToBlueprint(new SagaAttribute("bill")).WithDefaultRetries();
+        var blueprint = saga.ToBlueprint(new SagaAttribute("bill")).WithDefaultRetries();
         var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
         var origin = new SagaOrigin(SagaNonces.From(1)) { OwnKeys = ownKeys };
