@@ -47,7 +47,8 @@ internal static class InitCommand
         }
 
         report("The node's user must be able to read both files. All instances need the same ones. Keep a copy of the key apart from the "
-            + "backups: without it, encrypted records are lost. Set these variables:");
+            + "backups: without it, encrypted records are lost. If the node already has a store, keep its folder as Actors__Data. "
+            + "Set these variables:");
         return
         [
             $"Actors__Security__OwnerTokenFile={token}",

@@ -12,15 +12,13 @@ internal sealed class GeneratedKey
 
     private readonly string[] _rowNames;
     private readonly Lazy<Regex> _inText;
-    private readonly Lazy<HashSet<string>> _otherColumns;
 
     private GeneratedKey(IEntityType row, IProperty property)
     {
         (Row, Property) = (row, property);
         _rowNames = [.. row.GetAllBaseTypesInclusive().Select(type => type.ClrType.Name)];
         var names = string.Join('|', _rowNames.Select(Regex.Escape));
-        _inText = new(() => new Regex($"({names})((s|_?id)?[-_/:=#]| #?){UnsetValue.Pattern}", RegexOptions.IgnoreCase));
-        _otherColumns = new(ListOtherColumns);
+        _inText = new(() => new Regex($"(?<![a-z])({names})(s|_?id)?([-_/:=#]| #){UnsetValue.Pattern}", RegexOptions.IgnoreCase));
     }
 
     internal IEntityType Row { get; }
@@ -49,11 +47,13 @@ internal sealed class GeneratedKey
         return value.Name.Equals(Property.Name, StringComparison.OrdinalIgnoreCase) || IsNamedWithRow(value);
     }
 
-    /// <summary>Whether the value is the member "orderId" or "orderIds", or in a text such as "orders/0".</summary>
+    /// <summary>Whether the value is the member "orderId" or "orderIds", the outer member "id", or all of a job's or saga's id.</summary>
     internal bool IsNamedExactlyBy(UnsetValue value)
     {
-        if (!value.IsWhole) return _inText.Value.IsMatch(value.Text);
-        return value.IsEmptyGuid == IsGuid && (IsRowWith(value.Name.TrimEnd('s'), "Id") || IsRowWith(value.Name, Property.Name));
+        if (!value.IsWhole || value.IsEmptyGuid != IsGuid) return false;
+        if (value.Place == ValuePlace.OwnId) return true;
+        if (value.IsOuter && value.Name.Equals(Property.Name, StringComparison.OrdinalIgnoreCase)) return true;
+        return IsRowWith(value.Name.TrimEnd('s'), "Id") || IsRowWith(value.Name, Property.Name);
     }
 
     /// <summary>Whether the value is a member such as "orderId" or "firstOrderIds".</summary>
@@ -70,7 +70,7 @@ internal sealed class GeneratedKey
     {
         if (value.Place == ValuePlace.OwnId) return !value.Text.Any(character => character is >= '1' and <= '9');
         if (!value.IsWhole || value.IsEmptyGuid != IsGuid) return false;
-        if (_otherColumns.Value.Contains(value.Name)) return false;
+        if (IsOtherColumn(value.Name)) return false;
         if (value.IsNamedLikeId || IsRowWith(value.Name, "Number")) return true;
         return !value.HasNamedIdsBeside && IsRowWith(value.Name, suffix: "");
     }
@@ -85,12 +85,7 @@ internal sealed class GeneratedKey
     private bool IsRowWith(string name, string suffix)
         => _rowNames.Any(row => name.Equals(row + suffix, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Returns the names that the model gives to other values than this key, such as "TenantId".</summary>
-    private HashSet<string> ListOtherColumns()
-    {
-        var columns = Row.Model.GetEntityTypes().Where(row => !row.IsActorsTable()).SelectMany(row => row.GetProperties()).ToList();
-        var names = columns.Select(column => column.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        names.ExceptWith(columns.Where(column => column.GetPrincipals().Contains(Property)).Select(column => column.Name));
-        return names;
-    }
+    /// <summary>Whether the row itself has another value with this name, such as "TenantId".</summary>
+    private bool IsOtherColumn(string name)
+        => Row.GetProperties().Any(column => column != Property && column.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

@@ -22,6 +22,9 @@ internal sealed partial record UnsetValue(ValuePlace Place, string Name, string 
     /// <summary>Whether its JSON has members that are named like ids. Then one that is only named like a row is no id.</summary>
     internal bool HasNamedIdsBeside { get; private init; }
 
+    /// <summary>Whether it is a member of the message or the result itself, and not of an object in it.</summary>
+    internal bool IsOuter { get; private init; }
+
     /// <summary>Names the value in a sentence. It shows no text, which can be a secret.</summary>
     internal string Description => Place switch
     {
@@ -48,7 +51,7 @@ internal sealed partial record UnsetValue(ValuePlace Place, string Name, string 
         if (!Unset().IsMatch(json)) return [];
 
         using var document = JsonDocument.Parse(json, AnyDepth);
-        var values = ListValues(document.RootElement, name: "").ToList();
+        var values = ListValues(document.RootElement, name: "", depth: 0).ToList();
         var hasNamedIds = values.Exists(value => IdName().IsMatch(value.Name));
         return
         [
@@ -58,27 +61,33 @@ internal sealed partial record UnsetValue(ValuePlace Place, string Name, string 
                {
                    IsNamedLikeId = IdName().IsMatch(value.Name),
                    HasNamedIdsBeside = hasNamedIds,
+                   IsOuter = value.Depth == 1,
                },
         ];
     }
 
-    private static IEnumerable<(string Name, string Text)> ListValues(JsonElement element, string name) => element.ValueKind switch
+    private static IEnumerable<Leaf> ListValues(JsonElement element, string name, int depth) => element.ValueKind switch
     {
-        JsonValueKind.Object => element.EnumerateObject().SelectMany(member => ListValues(member.Value, NameOf(member, name))),
-        JsonValueKind.Array => element.EnumerateArray().SelectMany(item => ListValues(item, name)),
-        JsonValueKind.String or JsonValueKind.Number => [(name, element.ToString())],
+        JsonValueKind.Object => element.EnumerateObject().SelectMany(member => ListValues(member, name, depth)),
+        JsonValueKind.Array => element.EnumerateArray().SelectMany(item => ListValues(item, name, depth)),
+        JsonValueKind.String or JsonValueKind.Number => [new Leaf(name, element.ToString(), depth)],
         _ => [],
     };
 
-    /// <summary>A typed id and a secret wrap their value.</summary>
-    private static string NameOf(JsonProperty member, string parent)
-        => member.NameEquals("value") || member.NameEquals(SecretJson.Member) ? parent : member.Name;
+    private static IEnumerable<Leaf> ListValues(JsonProperty member, string parent, int depth)
+    {
+        // A typed id and a secret wrap their value.
+        var isWrapper = member.NameEquals("value") || member.NameEquals(SecretJson.Member);
+        return isWrapper ? ListValues(member.Value, parent, depth) : ListValues(member.Value, member.Name, depth + 1);
+    }
 
     [GeneratedRegex(Pattern)]
     private static partial Regex Unset();
 
     [GeneratedRegex("((^|[_-])id|I[dD])s?$")]
     private static partial Regex IdName();
+
+    private readonly record struct Leaf(string Name, string Text, int Depth);
 }
 
 internal enum ValuePlace

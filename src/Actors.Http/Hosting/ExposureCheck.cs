@@ -20,21 +20,23 @@ internal sealed class ExposureCheck(IServiceProvider services, IConfiguration co
         if (!api.IsMapped && !api.HasRoutesWithRights) yield break;
         var http = services.ReadUnvalidated<ActorsHttpOptions>();
         var hasTokens = services.ReadUnvalidated<SecurityOptions>().IsOn;
-        if (hasTokens || http.AllowUnauthenticated) yield break;
-        yield return Open;
+        if (!hasTokens && http.AllowUnauthenticated) yield break;
+        if (!hasTokens) yield return Open;
 
-        // Code can replace these addresses, so they alone refuse no start. AddressCheck does, once the server listens.
+        // AddressCheck sees all addresses, but only once the server listens. That would cost another start.
         if (!api.IsMapped || http.AllowPlain) yield break;
-        if (FindAddresses().FirstOrDefault(IsPlain) is { } plain) yield return AddressCheck.ExplainPlain(plain);
+        if (FindAddresses(withPorts: !hasTokens).FirstOrDefault(IsPlain) is { } plain) yield return AddressCheck.ExplainPlain(plain);
     }
 
     /// <summary>Returns the addresses in the settings, which the web server takes in this order.</summary>
-    private IEnumerable<string> FindAddresses()
+    private IEnumerable<string> FindAddresses(bool withPorts)
     {
         var endpoints = configuration.GetSection("Kestrel:Endpoints").GetChildren().Select(one => one["Url"]).OfType<string>().ToList();
         if (endpoints.Count > 0) return endpoints;
         var urls = Split(configuration["urls"]);
-        return urls.Length > 0 ? urls : Split(configuration["http_ports"]).Select(port => $"http://*:{port}");
+
+        // Microsoft's images set a port, also for an application whose code replaces it. So that alone refuses no start.
+        return urls.Length > 0 || !withPorts ? urls : Split(configuration["http_ports"]).Select(port => $"http://*:{port}");
     }
 
     private static string[] Split(string? list)

@@ -50,31 +50,21 @@ internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> reg
         [
             .. check.Result().Failures ?? [],
             .. FindConflicts(options),
-            .. FindMisspeltTypes(options),
+            .. FindUnknownTypes(options),
             .. EntityRegistry.Check(registrations, options),
         ];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }
 
-    /// <summary>Whether one letter differs, or two have changed places.</summary>
-    private static bool IsSlipOf(string given, string type) => KnownSettings.Distance(given, type) switch
-    {
-        1 => true,
-        2 => given.Order().SequenceEqual(type.Order()),
-        _ => false,
-    };
-
-    /// <summary>Any other unknown name can be a type of another silo, or of the build before a rollback.</summary>
-    private IEnumerable<string> FindMisspeltTypes(EntityOptions options)
+    private IEnumerable<string> FindUnknownTypes(EntityOptions options)
     {
         var attributes = registrations.Select(registration => Attribute.GetCustomAttribute(registration.Entity, typeof(EntityAttribute)));
         var types = attributes.OfType<EntityAttribute>().Select(attribute => attribute.Type).ToList();
         return from key in options.Types.Keys
                let given = EntityOptions.TypeOf(key)
                where !types.Contains(given)
-               let meant = types.Find(type => IsSlipOf(given, type))
-               where meant is not null
-               select $"Actors:Entities:Types:{key} names no entity type. Did you mean '{meant}'?";
+               let nearest = types.MinBy(type => KnownSettings.Distance(given, type))
+               select $"Actors:Entities:Types:{key} names no entity type of this silo. Did you mean '{nearest}'? Otherwise remove it.";
     }
 
     private static IEnumerable<string> FindConflicts(EntityOptions options)

@@ -21,6 +21,8 @@ internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguratio
         }
 
         if (services.ReadUnvalidated<TemporaryStoreOptions>().AllowTemporary) return [];
+        if (ExplainEarlierFolder(place) is { } forgotten) return [forgotten];
+
         List<string> faults = [.. new[] { ExplainPlace(place), folder is null ? null : ExplainDisk(folder) }.OfType<string>()];
         return faults.Count == 0 ? [] : [$"{string.Join(' ', faults)} {Alternative(place)} {StoreAdvice.Demo}"];
     }
@@ -41,6 +43,17 @@ internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguratio
                 + $"deployments.{Existing(place)}",
         _ => null,
     };
+
+    /// <summary>A node that has run without the setting would lose its state when it gets another folder.</summary>
+    private static string? ExplainEarlierFolder(LocalStorePlace place)
+    {
+        var earlier = new LocalStorePlace.DataFolder(Path: null);
+        if (place is not LocalStorePlace.DataFolder { FilePath: { } file } || File.Exists(file)) return null;
+        if (!File.Exists(earlier.FilePath)) return null;
+        return $"The folder '{Show(FolderOf(place)!)}' of {Data} has no store, but the default folder '{Show(FolderOf(earlier)!)}' has "
+            + "one. To keep its state, stop its node, and move its files to the new folder, or set Actors:Data to its path. "
+            + "To begin without it, start this program in another working directory.";
+    }
 
     private static string Existing(LocalStorePlace place)
         => FolderOf(place) is { } folder && Directory.Exists(folder) ? $" The state so far is in the folder '{Show(folder)}'." : "";

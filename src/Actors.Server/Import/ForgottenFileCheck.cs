@@ -15,11 +15,18 @@ internal static partial class ForgottenFileCheck
 {
     internal static void Add(IServiceCollection services, IConfiguration configuration)
         => services.AddOptions<RecordStoreOptions>().Configure<IServiceProvider>(
-            (options, provider) => options.BeforeCreate = () => Check(provider, configuration));
+            (options, provider) => options.BeforeCreate = () => CheckAll(provider, configuration));
 
-    private static void Check(IServiceProvider services, IConfiguration configuration)
+    /// <summary>A node can have got its folder together with its provider.</summary>
+    private static void CheckAll(IServiceProvider services, IConfiguration configuration)
     {
-        if (new LocalStorePlace.DataFolder(configuration["Actors:Data"]).FilePath is not { } path) return;
+        string?[] folders = [configuration["Actors:Data"], null];
+        var files = folders.Select(folder => new LocalStorePlace.DataFolder(folder).FilePath).OfType<string>().Distinct();
+        foreach (var file in files) Check(file, services, configuration);
+    }
+
+    private static void Check(string path, IServiceProvider services, IConfiguration configuration)
+    {
         if (FindRecords(path) is not { } state) return;
         var isDemo = bool.TryParse(configuration["Actors:Storage:AllowTemporary"], out var allowed) && allowed;
         if (isDemo || HostKinds.Of(services) != HostKind.Production)

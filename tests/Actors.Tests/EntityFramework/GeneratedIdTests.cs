@@ -34,7 +34,7 @@ public sealed class GeneratedIdTests : IDisposable
     [InlineData("list")]
     [InlineData("nested row")]
     [InlineData("link")]
-    [InlineData("sentence")]
+    [InlineData("column of another row")]
     [InlineData("number sign")]
     [InlineData("number")]
     [InlineData("foreign key")]
@@ -93,7 +93,7 @@ public sealed class GeneratedIdTests : IDisposable
         _db.Enqueue(new Mail { Discount = 0, Paid = 0, Text = "0 items at 0.50, v1.0" });
         _db.Enqueue(new Mail { CustomerId = 0, VoucherId = Guid.Empty });
         _db.Enqueue(new Mail { CustomerId = 7, Order = 0 });
-        _db.Enqueue(new Mail { TenantId = 0, Text = "Open orders 0" });
+        _db.Enqueue(new Mail { TenantId = 0, Text = "<a style='border:0' class='border-0' href='?sortOrder=0'>Order 0% loans</a>" });
         _db.Enqueue(new Mail(), new JobOptions { Id = "import-17-0" });
         _db.SendCommand("shard-0", new Append("0"));
 
@@ -167,7 +167,7 @@ public sealed class GeneratedIdTests : IDisposable
             "list" => () => _db.Enqueue(new Mail { OrderIds = [7, order.Id] }),
             "nested row" => () => _db.Enqueue(new Mail { Row = order }),
             "link" => () => _db.Enqueue(new Mail { Text = $"https://shop.example/orders/{order.Id}" }),
-            "sentence" => () => _db.Enqueue(new Mail { Text = $"Your order {order.Id} has shipped." }),
+            "column of another row" => () => _db.Enqueue(new Mail { EntityId = order.Id }),
             "number sign" => () => _db.Enqueue(new Mail { Text = $"Order #{order.Id}" }),
             "number" => () => _db.Enqueue(new Mail { OrderNumber = order.Id }),
             "foreign key" => () => _db.Enqueue(new Mail { SaleId = order.Id }),
@@ -208,6 +208,8 @@ public sealed class GeneratedIdTests : IDisposable
     {
         public Guid Id { get; set; }
 
+        public int EntityId { get; set; }
+
         public Order? Sale { get; set; }
 
         public int? SaleId { get; set; }
@@ -220,6 +222,8 @@ public sealed class GeneratedIdTests : IDisposable
         public long? OrderNumber { get; init; }
 
         public long? PurchaseId { get; init; }
+
+        public long? EntityId { get; init; }
 
         public long? SaleId { get; init; }
 

@@ -46,7 +46,7 @@ public sealed class MisplacedSettingsTests
     [InlineData("import actors.csv actors actors:list --verbose --Security:Mode=strict --last")]
     [InlineData("--Actors:ClusterId one --Actors:ClusterId=two /Actors:ServiceId three Actors:Data=four")]
     [InlineData("--Jwt:SecretKey=a --Security:OwnerToken=b --ActorPortal:Jwt:SecretKey=c --Storage:SecretKey=d")]
-    [InlineData("--Actors:Sagas:Secrets:StripeSecretKey=abcdefghijkl --Actors:Entities:Types:owner-token:Ttl=1h")]
+    [InlineData("--Actors:Sagas:Secrets:StripeSecretKey=abcdefghijkl --Actors:Entities:Types:access-token:Ttl=1h")]
     [InlineData($"--{Issuer} --Mine:OwnerTokenFile=a --Actors:Storage:SecretKeys:0={Key} --Mine:Storage:SecretKeys:0=b")]
     public async Task Valid_arguments_and_those_of_the_application_get_no_alarm(string line)
     {

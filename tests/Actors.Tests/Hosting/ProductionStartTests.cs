@@ -62,7 +62,7 @@ public sealed class ProductionStartTests : IDisposable
     [InlineData("Actors:Storage:Provider=Postgres", "actors_postgres")]
     [InlineData("Actors:Storage:RestoreHold=300", "Actors__Storage__RestoreHold")]
     [InlineData("Actors:Clustering:Provider=Postgres", "actors_postgres")]
-    [InlineData("Actors:Entities:Types:conter:Ttl=1d", "Did you mean 'counter'?")]
+    [InlineData("Actors:Entities:Types:conters:Ttl=1d", "Did you mean 'counter'?")]
     public async Task One_invalid_value_hides_no_other_fault(string setting, string expected)
     {
         var builder = CreateBuilder(setting, "Actors:Jobs:ConcurencyMax=2");
@@ -73,6 +73,17 @@ public sealed class ProductionStartTests : IDisposable
         Assert.All(
             new[] { expected, Token, "Actors__Jobs__ConcurrencyMax" },
             text => Assert.Contains(faults, fault => fault.Contains(text, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_plain_address_is_listed_with_other_faults_also_if_there_is_a_token()
+    {
+        var token = Path.Combine(_folder.Path, "owner.token");
+        await File.WriteAllTextAsync(token, new string('7', 64), Cancel);
+        var builder = CreateBuilder("Actors:Http:Urls=http://*:0", $"Actors:Security:OwnerTokenFile={token}");
+        builder.AddActorsServer();
+
+        Find("Actors__Http__AllowPlain", await FindFaultsAsync(builder));
     }
 
     [Theory]

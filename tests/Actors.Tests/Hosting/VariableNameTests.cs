@@ -57,7 +57,7 @@ public sealed partial class VariableNameTests
     [Theory]
     [InlineData("ConnectionStrings:actors-postgres=Host=canary.invalid", "ConnectionStrings:actors_postgres=Host=other.invalid")]
     [InlineData("ConnectionStrings:actors-redis=canary.invalid", "ConnectionStrings:actors_redis=other.invalid")]
-    [InlineData("Actors:Entities:Types:gift-card:Ttl=1h", "Actors:Entities:Types:gift_card:Ttl=2h")]
+    [InlineData("Actors:Entities:Types:access-token:Ttl=1h", "Actors:Entities:Types:access_token:Ttl=2h")]
     public async Task Two_spellings_with_different_values_are_refused(string one, string other)
     {
         await using var settings = await TestSettings.CheckAsync(one, other);

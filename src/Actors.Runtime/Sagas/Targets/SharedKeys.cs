@@ -57,12 +57,12 @@ internal static class SharedKeys
         foreach (var (index, step) in blueprint.Plan.Steps.Index())
         {
             if (step is not { Do: SagaCommand.HttpKind, When: null, Parallelism: null, Class: not SagaStepClass.Query }) continue;
-            if (Forecast(blueprint, index, context) is not { } command) continue;
-            if (blueprint is not JsonBlueprint && IdempotencyHeader.ValidateLifetime(command) is { } unsafeKey)
-            {
-                return Refuse($"The step '{step.Name}' is not valid. {unsafeKey}");
-            }
+            var request = Forecast(blueprint, index, undo: false, context);
+            var undo = step.Undo == SagaCommand.HttpKind ? Forecast(blueprint, index, undo: true, context) : null;
+            if (ValidateLifetime(request) is { } unsafeKey) return Refuse($"The step '{step.Name}' is not valid. {unsafeKey}");
+            if (ValidateLifetime(undo) is { } unsafeUndo) return Refuse($"The undo of '{step.Name}' is not valid. {unsafeUndo}");
 
+            if (request is not { } command) continue;
             if (IdempotencyKeys.OwnKeyOf(command) is not { } own) continue;
             if (IdempotencyKeys.ValidateText(own, command) is { } wrong)
             {
@@ -74,6 +74,10 @@ internal static class SharedKeys
         }
 
         return null;
+
+        // A definition in JSON was checked when it was added.
+        string? ValidateLifetime(SagaCommand? forecast)
+            => forecast is { } known && blueprint is not JsonBlueprint ? IdempotencyHeader.ValidateLifetime(known) : null;
 
         static Refusal Refuse(string detail) => new(ActorsErrorCode.InvalidRequest, detail) { Reason = SagaErrorCodes.InvalidKey };
     }
@@ -90,11 +94,11 @@ internal static class SharedKeys
         if (KeyOf(IdempotencyKeys.OwnKeyOf(step, sent), command) is { } undone) yield return (undone, OwnerOf(step));
     }
 
-    private static SagaCommand? Forecast(SagaBlueprint blueprint, int step, SagaContext context)
+    private static SagaCommand? Forecast(SagaBlueprint blueprint, int step, bool undo, SagaContext context)
     {
         try
         {
-            return blueprint.Command(step, undo: false, context);
+            return blueprint.Command(step, undo, context);
         }
         catch (Exception)
         {

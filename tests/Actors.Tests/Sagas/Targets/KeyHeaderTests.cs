@@ -44,6 +44,14 @@ public sealed class KeyHeaderTests
     }
 
     [Fact]
+    public void An_undo_without_a_lifetime_is_refused_before_its_step_runs()
+    {
+        var call = CallOf(Named, undo: Named with { KeyLifetime = null });
+
+        Assert.Contains("KeyLifetime", SharedKeys.CheckStart("1", call.Blueprint, ActorsJson.Write(SagaWorld.Input))?.Detail);
+    }
+
+    [Fact]
     public void A_query_needs_no_lifetime()
     {
         var asking = new SagaBuilder<Order>().Query("ask", step => step.Do(_ => Named with { KeyLifetime = null }));
