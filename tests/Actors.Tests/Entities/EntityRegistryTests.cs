@@ -88,7 +88,8 @@ public sealed class EntityRegistryTests
             RequestRetention = TimeSpan.Zero,
             Types = { ["counter"] = new EntityTypeOptions { Ttl = TimeSpan.FromDays(4000) } },
         };
-        var failures = new EntityOptionsValidator([]).Validate(null, options).Failures!.ToList();
+        var validator = new EntityOptionsValidator([new EntityRegistration(typeof(Counter))]);
+        var failures = validator.Validate(null, options).Failures!.ToList();
         Assert.Contains(failures, failure => failure.Contains("Actors__Entities__RequestRetention", StringComparison.Ordinal));
         Assert.Contains(failures, failure => failure.Contains("Actors:Entities:Types:counter:Ttl", StringComparison.Ordinal));
         Assert.Equal(2, failures.Count);

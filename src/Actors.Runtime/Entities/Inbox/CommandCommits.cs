@@ -36,7 +36,11 @@ internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType ty
 
         /// <summary>Returns null if the call has no request id.</summary>
         internal RequestIdentity<CommandReply>? Identify(EntityType type)
-            => call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, ReadReceipt);
+        {
+            if (call.RequestId is null) return null;
+
+            return CommandIdentities.Of(call, type, retention, ReadReceipt);
+        }
 
         internal Decision<EntityState, CommandReply> Decide(RecordImage<EntityState> image, Moment now)
         {
