@@ -8,4 +8,8 @@ internal interface IStartCheck
 }
 
 /// <summary>A rule that applies only where <see cref="HostKinds.Of"/> returns <see cref="HostKind.Production"/>.</summary>
-internal interface IProductionCheck : IStartCheck;
+internal interface IProductionCheck : IStartCheck
+{
+    /// <summary>Returns what will probably fail later. It refuses no start, but is listed with the faults of one that is refused.</summary>
+    IEnumerable<string> FindLikelyFaults() => [];
+}

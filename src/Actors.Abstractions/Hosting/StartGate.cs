@@ -46,7 +46,7 @@ internal sealed class StartGate(IServiceProvider services) : IHostedService
             found.InsertRange(0, invalid);
         }
 
-        if (found.Count > 0) throw Refuse(found);
+        if (found.Count > 0) throw Refuse([.. FindLikelyFaults(), .. found]);
     }
 
     /// <summary>Call it after a change that can come later than the start's check, such as a mapping in a Startup class.</summary>
@@ -74,6 +74,10 @@ internal sealed class StartGate(IServiceProvider services) : IHostedService
         _hasOpened = true;
         return this;
     }
+
+    private IEnumerable<string> FindLikelyFaults() => HostKinds.Of(services) == HostKind.Production
+        ? Checks.OfType<IProductionCheck>().SelectMany(check => check.FindLikelyFaults())
+        : [];
 
     private List<string> FindProductionFaults()
     {

@@ -70,7 +70,6 @@ internal sealed class GeneratedKey
     {
         if (value.Place == ValuePlace.OwnId) return !value.Text.Any(character => character is >= '1' and <= '9');
         if (!value.IsWhole || value.IsEmptyGuid != IsGuid) return false;
-        if (IsOtherColumn(value.Name)) return false;
         if (value.IsNamedLikeId || IsRowWith(value.Name, "Number")) return true;
         return !value.HasNamedIdsBeside && IsRowWith(value.Name, suffix: "");
     }
@@ -86,6 +85,6 @@ internal sealed class GeneratedKey
         => _rowNames.Any(row => name.Equals(row + suffix, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether the row itself has another value with this name, such as "TenantId".</summary>
-    private bool IsOtherColumn(string name)
+    internal bool HasOtherColumn(string name)
         => Row.GetProperties().Any(column => column != Property && column.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

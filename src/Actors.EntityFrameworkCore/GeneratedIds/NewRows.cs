@@ -34,7 +34,8 @@ internal sealed class NewRows
         if (_saved.Find(key => key.IsNamedExactlyBy(value)) is { } saved) return saved;
 
         var isOfOtherRow = _all.Exists(key => key.IsNamedWithRow(value));
-        return isOfOtherRow ? null : _temporary.FirstOrDefault(key => key.MayBe(value));
+        var isOtherColumn = _added.Any(key => key.HasOtherColumn(value.Name));
+        return isOfOtherRow || isOtherColumn ? null : _temporary.FirstOrDefault(key => key.MayBe(value));
     }
 
     /// <summary>Returns the key that a result has copied too early, or null. A bare value is an id if its type can hold one.</summary>

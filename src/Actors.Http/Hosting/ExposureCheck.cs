@@ -15,28 +15,31 @@ internal sealed class ExposureCheck(IServiceProvider services, IConfiguration co
         + "(Actors__Security__OwnerTokenFile) to the full path of its file. Only if a proxy or RequireAuthorization() authenticates "
         + "callers, set Actors:Http:AllowUnauthenticated (Actors__Http__AllowUnauthenticated) to true instead.";
 
+    private ActorsHttpOptions Http => services.ReadUnvalidated<ActorsHttpOptions>();
+
+    private bool HasTokens => services.ReadUnvalidated<SecurityOptions>().IsOn;
+
     public IEnumerable<string> FindFaults()
     {
-        if (!api.IsMapped && !api.HasRoutesWithRights) yield break;
-        var http = services.ReadUnvalidated<ActorsHttpOptions>();
-        var hasTokens = services.ReadUnvalidated<SecurityOptions>().IsOn;
-        if (!hasTokens && http.AllowUnauthenticated) yield break;
-        if (!hasTokens) yield return Open;
+        if (!api.IsMapped && !api.HasRoutesWithRights) return [];
+        return HasTokens || Http.AllowUnauthenticated ? [] : [Open];
+    }
 
-        // AddressCheck sees all addresses, but only once the server listens. That would cost another start.
-        if (!api.IsMapped || http.AllowPlain) yield break;
-        if (FindAddresses(withPorts: !hasTokens).FirstOrDefault(IsPlain) is { } plain) yield return AddressCheck.ExplainPlain(plain);
+    /// <summary>Code can replace the addresses. <see cref="AddressCheck"/> sees the real ones, but only once the server listens.</summary>
+    public IEnumerable<string> FindLikelyFaults()
+    {
+        var needsTokens = HasTokens || !Http.AllowUnauthenticated;
+        if (!api.IsMapped || !needsTokens || Http.AllowPlain) return [];
+        return FindAddresses().FirstOrDefault(IsPlain) is { } plain ? [AddressCheck.ExplainPlain(plain)] : [];
     }
 
     /// <summary>Returns the addresses in the settings, which the web server takes in this order.</summary>
-    private IEnumerable<string> FindAddresses(bool withPorts)
+    private IEnumerable<string> FindAddresses()
     {
         var endpoints = configuration.GetSection("Kestrel:Endpoints").GetChildren().Select(one => one["Url"]).OfType<string>().ToList();
         if (endpoints.Count > 0) return endpoints;
         var urls = Split(configuration["urls"]);
-
-        // Microsoft's images set a port, also for an application whose code replaces it. So that alone refuses no start.
-        return urls.Length > 0 || !withPorts ? urls : Split(configuration["http_ports"]).Select(port => $"http://*:{port}");
+        return urls.Length > 0 ? urls : Split(configuration["http_ports"]).Select(port => $"http://*:{port}");
     }
 
     private static string[] Split(string? list)

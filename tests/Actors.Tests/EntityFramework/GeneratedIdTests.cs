@@ -103,6 +103,17 @@ public sealed class GeneratedIdTests : IDisposable
     }
 
     [Fact]
+    public void A_zero_in_a_column_of_one_new_row_is_not_taken_for_the_id_of_another()
+    {
+        _db.AddRange(new Order(), new Customer());
+        _db.Enqueue(new Mail { TenantId = 0 });
+
+        _db.SaveChanges();
+
+        Assert.Single(_db.GetEnqueuedJobs<Mail>());
+    }
+
+    [Fact]
     public void The_way_that_the_refusal_names_gives_the_job_its_id()
     {
         using var transaction = _db.Database.BeginTransaction();

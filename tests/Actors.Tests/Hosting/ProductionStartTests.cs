@@ -86,6 +86,20 @@ public sealed class ProductionStartTests : IDisposable
         Find("Actors__Http__AllowPlain", await FindFaultsAsync(builder));
     }
 
+    [Fact]
+    public async Task A_plain_address_that_the_code_replaces_refuses_no_start()
+    {
+        var token = Path.Combine(_folder.Path, "owner.token");
+        await File.WriteAllTextAsync(token, new string('7', 64), Cancel);
+        var builder = CreateBuilder(Data, Temporary, "Actors:Http:Urls=http://*:0", $"Actors:Security:OwnerTokenFile={token}");
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(System.Net.IPAddress.Loopback, 0));
+        builder.AddActorsServer();
+        var application = builder.Build();
+        application.MapActors();
+
+        Assert.Null(await Record.ExceptionAsync(() => StartAndStopAsync(application)));
+    }
+
     [Theory]
     [InlineData("Production", "http://127.0.0.1:0")]
     [InlineData("Staging", "http://unix:/FOLDER/actors.sock")]
