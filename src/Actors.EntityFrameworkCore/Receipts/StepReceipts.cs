@@ -52,7 +52,7 @@ internal sealed class StepReceipts(
             throw new InvalidOperationException(
                 $"The result of ExecuteOnceAsync has a 0 or an empty GUID in {value.Description}, and was made before {key} was generated. "
                 + "So its work was rolled back. Call SaveChangesAsync inside the work, before you make the result. "
-                + "Do that also if the 0 is meant, because it cannot be told from the id.");
+                + "Do that also for a bare 0 that is meant. If an id means 'none', use null.");
         }
     }
 

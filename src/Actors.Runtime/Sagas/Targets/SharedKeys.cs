@@ -54,11 +54,15 @@ internal static class SharedKeys
     {
         var context = new SagaContext(id, input, ImmutableDictionary<string, string>.Empty, Error: null) { IsForecast = true };
         Dictionary<string, string> owners = [];
+
+        // A definition in JSON was checked when it was added.
+        var checksLifetimes = blueprint is not JsonBlueprint;
         foreach (var (index, step) in blueprint.Plan.Steps.Index())
         {
             if (step is not { Do: SagaCommand.HttpKind, When: null, Parallelism: null, Class: not SagaStepClass.Query }) continue;
             var request = Forecast(blueprint, index, undo: false, context);
-            var undo = step.Undo == SagaCommand.HttpKind ? Forecast(blueprint, index, undo: true, context) : null;
+            var checksUndo = checksLifetimes && step.Undo == SagaCommand.HttpKind;
+            var undo = checksUndo ? Forecast(blueprint, index, undo: true, context) : null;
             if (ValidateLifetime(request) is { } unsafeKey) return Refuse($"The step '{step.Name}' is not valid. {unsafeKey}");
             if (ValidateLifetime(undo) is { } unsafeUndo) return Refuse($"The undo of '{step.Name}' is not valid. {unsafeUndo}");
 
@@ -75,9 +79,8 @@ internal static class SharedKeys
 
         return null;
 
-        // A definition in JSON was checked when it was added.
         string? ValidateLifetime(SagaCommand? forecast)
-            => forecast is { } known && blueprint is not JsonBlueprint ? IdempotencyHeader.ValidateLifetime(known) : null;
+            => checksLifetimes && forecast is { } known ? IdempotencyHeader.ValidateLifetime(known) : null;
 
         static Refusal Refuse(string detail) => new(ActorsErrorCode.InvalidRequest, detail) { Reason = SagaErrorCodes.InvalidKey };
     }
