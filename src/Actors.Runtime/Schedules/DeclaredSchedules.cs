@@ -8,7 +8,8 @@ namespace Actors.Schedules;
 internal sealed record DeclaredSchedule(string Name, Schedule Schedule);
 
 /// <summary>
-/// Stores the schedules that the host has registered, when it has started. A store that is down delays that, and not the start.
+/// Stores the schedules that the host has registered, as the last step of its start. So a host that cannot start replaces none. If the
+/// store is down, the host starts without them, and tries again in the background.
 /// </summary>
 internal sealed partial class DeclaredSchedules(
     IEnumerable<DeclaredSchedule> declared,
@@ -16,8 +17,9 @@ internal sealed partial class DeclaredSchedules(
     IHostApplicationLifetime lifetime,
     TimeProvider time,
     ILogger<DeclaredSchedules> logger)
-    : PeriodicService("store the registered schedules", time, logger)
+    : PeriodicService("store the registered schedules", time, logger), IHostedLifecycleService
 {
+    private static readonly TimeSpan StartWaitMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
     private readonly List<DeclaredSchedule> _unstored = [.. declared];
@@ -26,10 +28,23 @@ internal sealed partial class DeclaredSchedules(
     /// <summary>Why a schedule is not stored yet; null if all are.</summary>
     internal string? Fault => _fault;
 
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(StartWaitMax);
+        await TryAsync(StoreAllAsync, limit.Token).ConfigureAwait(false);
+    }
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (_unstored.Count == 0) return;
         await WhenStartedAsync(lifetime, stoppingToken).ConfigureAwait(false);
+        if (_unstored.Count == 0) return;
         await RepeatAsync(StoreAllAsync, RetryPause, stoppingToken).ConfigureAwait(false);
     }
 

@@ -8,7 +8,7 @@ namespace Orleans.Hosting;
 /// <summary>Registers schedules. A silo validates them when it starts, and then creates or replaces them.</summary>
 /// <remarks>
 /// If two builds disagree about a schedule, the silo that started last wins. A paused schedule stays paused. A schedule whose registration
-/// you remove keeps running, and is reported until you delete it.
+/// you remove no longer runs. It is kept, and reported until you delete it.
 /// </remarks>
 public static class ScheduleActorsBuilderExtensions
 {
