@@ -118,7 +118,8 @@ public sealed class ActorsTestHost : IAsyncDisposable
     /// <summary>
     /// Moves the clock of the node and its client forward, as if the machine had been suspended for that time. Leases expire, also those of
     /// locks that the test holds. Returns when due timers have fired, due schedules have run once, expired entities are deleted, and sagas
-    /// that were waiting have continued. Timers and reminders of your own grains fire too, but may still be running.
+    /// that were waiting have continued. Due jobs begin, and timers and reminders of your own grains fire, but they may still be
+    /// running. To wait for the jobs, call <see cref="SettleAsync"/>.
     /// </summary>
     /// <remarks>If the store is PostgreSQL, this does not move the database's clock.</remarks>
     /// <exception cref="InvalidOperationException">The test has registered its own <see cref="TimeProvider"/>.</exception>
