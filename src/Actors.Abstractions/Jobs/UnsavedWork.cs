@@ -1,11 +1,14 @@
 namespace Actors.Jobs;
 
 /// <summary>
-/// The outbox messages of one job, step, delivery or web request. If that work forgets to save one, it must not count as succeeded. A
-/// cleared context is no excuse, because a batch also clears it to free memory.
+/// The outbox messages of one job, step, delivery, grain call or web request. If that work forgets to save one, it must not count as
+/// succeeded. A cleared context is no excuse, because a batch also clears it to free memory.
 /// </summary>
 internal sealed class UnsavedWork : IDisposable
 {
+    /// <summary>A task that the work has started cannot be told from the work, and may be about to save its own message.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
     private static readonly AsyncLocal<UnsavedWork?> Current = new();
 
     private readonly Lock _gate = new();
@@ -49,13 +52,13 @@ internal sealed class UnsavedWork : IDisposable
     }
 
     /// <summary>Gives the messages that are unsaved now some time. Returns the subject of one that is still unsaved, or null.</summary>
-    internal async Task<string?> FindUnsavedAsync(TimeSpan patience)
+    internal async Task<string?> FindUnsavedAsync()
     {
         var unsaved = ListUnsaved();
         if (unsaved.Count == 0) return null;
 
         var settling = Task.WhenAll(unsaved.Select(message => message.Settled));
-        await settling.WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await settling.WaitAsync(Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return unsaved.Find(message => !message.Settled.IsCompleted)?.Subject;
     }
 

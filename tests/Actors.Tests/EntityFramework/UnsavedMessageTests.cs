@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Actors.Tests.EntityFramework;
 
-/// <summary>No request, step, subscriber or commit succeeds with a message that it has not saved.</summary>
+/// <summary>No request, grain call, step, subscriber or commit succeeds with a message that it has not saved.</summary>
 [Collection(nameof(SqliteBooks))]
 public sealed class UnsavedMessageTests(SqliteBooks app)
 {
@@ -103,6 +103,18 @@ public sealed class UnsavedMessageTests(SqliteBooks app)
         Assert.Equal(SagaStatus.Stuck, stuck.Status);
         Assert.Contains("the job 'memo'", stuck.Error!.Detail, StringComparison.Ordinal);
         await Eventually.HoldsAsync(() => Task.FromResult(log.With("forgetter").Count > 0));
+    }
+
+    [Fact]
+    public async Task A_call_of_a_grain_succeeds_only_if_it_has_saved_its_message()
+    {
+        var grain = app.Host.Grains.GetGrain<IMemoWriterGrain>("a");
+
+        await grain.WriteAsync(saves: true);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => grain.WriteAsync(saves: false));
+
+        Assert.Contains("IMemoWriterGrain.WriteAsync", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("the job 'memo'", refusal.Message, StringComparison.Ordinal);
     }
 
     private static string Forget(Books books) => books.Enqueue(new Memo("forgotten"));

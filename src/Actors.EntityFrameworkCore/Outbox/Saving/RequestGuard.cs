@@ -8,9 +8,6 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Fails a web request that would report success although it has not saved a message.</summary>
 internal sealed class RequestGuard : IStartupFilter
 {
-    /// <summary>A task that the request has started cannot be told from the request, and may be about to save its own message.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
-
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
         application.Use(InvokeAsync);
@@ -32,7 +29,7 @@ internal sealed class RequestGuard : IStartupFilter
         async Task RequireSavedAsync()
         {
             if (hasRefused || http.Response.StatusCode >= StatusCodes.Status400BadRequest) return;
-            if (await work.FindUnsavedAsync(Patience).ConfigureAwait(false) is not { } subject) return;
+            if (await work.FindUnsavedAsync().ConfigureAwait(false) is not { } subject) return;
 
             hasRefused = true;
             throw new InvalidOperationException(

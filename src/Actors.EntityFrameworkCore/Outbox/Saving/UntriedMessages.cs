@@ -5,9 +5,9 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
-/// Counts the messages of one <see cref="DbContext"/> that no save has tried, and tells the job, step, subscriber or request of them. Other
-/// code has no result to fail, so they are also logged when the context's use ends. A pool raises no event when it takes a context back, so
-/// that end is noticed at the context's next use.
+/// Counts the messages of one <see cref="DbContext"/> that no save has tried, and tells <see cref="UnsavedWork"/> of them. A hosted
+/// service has no result to fail, so they are also logged when the context's use ends. A pool raises no event when it takes a context back,
+/// so that end is noticed at the context's next use.
 /// </summary>
 internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
 {

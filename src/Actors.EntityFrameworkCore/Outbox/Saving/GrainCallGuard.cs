@@ -1,0 +1,27 @@
+using Actors.Jobs;
+using Actors.Records;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Fails a call of an application's grain that would return although it has not saved a message.</summary>
+internal sealed class GrainCallGuard : IIncomingGrainCallFilter
+{
+    public Task Invoke(IIncomingGrainCallContext context)
+    {
+        // Jobs and steps have their own check, and the other calls of these run no code of the application.
+        var isOwn = context.Grain is IRecordGrain or ISystemTarget;
+        return isOwn ? context.Invoke() : GuardAsync(context);
+    }
+
+    private static async Task GuardAsync(IIncomingGrainCallContext context)
+    {
+        using var work = UnsavedWork.Begin();
+        await context.Invoke().ConfigureAwait(true);
+        if (await work.FindUnsavedAsync().ConfigureAwait(true) is not { } subject) return;
+
+        throw new InvalidOperationException(
+            $"{context.InterfaceName}.{context.MethodName} would succeed without saving its outbox message for {subject}. "
+            + "Its other work may be done. Call SaveChanges after you add the message, and before the method returns. "
+            + "To drop the message, call ChangeTracker.Clear() and then SaveChanges.");
+    }
+}
