@@ -55,10 +55,15 @@ public static class ActorsJson
         ?? throw new JsonException("The value must not be null.");
 
     /// <summary>Reads a command, an input or a signal.</summary>
-    /// <exception cref="JsonException">The text is not valid JSON, or does not match the type.</exception>
-    internal static object ReadSent(string json, Type type) => Read(json, type, Sent);
+    /// <exception cref="JsonException">The text is not valid JSON, does not match the type, or would lose something.</exception>
+    internal static object ReadSent(string json, Type type)
+    {
+        var value = Read(json, type, Sent);
+        StoredJson.Default.RequireExact(json, type, value);
+        return value;
+    }
 
-    /// <inheritdoc cref="ReadSent"/>
+    /// <exception cref="JsonException">The text is not valid JSON, or does not match the type.</exception>
     internal static object Read(string json, Type type, JsonSerializerOptions options)
     {
         try

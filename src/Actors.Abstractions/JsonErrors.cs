@@ -25,6 +25,7 @@ internal static class JsonErrors
     internal static string Explain(Type type, string what, string json, JsonException exception, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(exception);
+        if (exception is InexactRequestException) return exception.Message;
         if (exception is HiddenSecretException) return $"The value at {exception.Path} is invalid. {exception.Message}";
         try
         {

@@ -26,20 +26,25 @@ internal enum JsonOrigin
 
     /// <summary>A stored command or input. It is carried out, so it must not be read without anything that it uses.</summary>
     Work = 6,
+
+    /// <summary>A request that its sender has written from a type, and that the serializer has accepted. It must have lost nothing.</summary>
+    TypedRequest = 7,
 }
 
 /// <summary>
 /// Brings one JSON value into the form of its type. README.md has the rules. It throws <see cref="JsonException"/> to refuse.
 /// </summary>
 /// <param name="origin">What the text is.</param>
-/// <param name="unused">The paths of the members that a command or an input lists as unused.</param>
-internal sealed class JsonWalk(JsonOrigin origin, string[] unused)
+/// <param name="unused">The paths of the members that a command or an input lists as unused; null if it has no list.</param>
+internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
 {
     /// <summary>Whether the value was changed, or has other members than its type.</summary>
     internal bool Differs { get; private set; }
 
     /// <summary>Whether the value must be refused if reading it would round a number, or drop an item or an ignored member.</summary>
-    private bool MustStayExact => origin is JsonOrigin.State or JsonOrigin.Work;
+    private bool MustStayExact => origin is JsonOrigin.State or JsonOrigin.Work or JsonOrigin.TypedRequest;
+
+    private bool IsRequest => origin is JsonOrigin.Request or JsonOrigin.TypedRequest;
 
     /// <summary>Changes a value in place, or returns another one.</summary>
     internal (JsonNode? Value, KeptMembers? Kept) Run(JsonNode? value, JsonShape shape) => Visit(value, shape, new Place("$"));
@@ -80,8 +85,8 @@ internal sealed class JsonWalk(JsonOrigin origin, string[] unused)
         foreach (var member in shape.Members) Rename(stored, member, place);
 
         var unknown = stored.Where(member => member.Key != declared.Discriminator && IsUnknown(member.Key, shape)).ToDictionary();
-        if (unknown.Count > 0 && unused.Length > 0) DropUnused(stored, unknown, shape, place);
-        if (origin != JsonOrigin.Request) Check(stored, unknown, shape, place);
+        if (unknown.Count > 0 && unused is [_, ..]) DropUnused(stored, unknown, shape, place);
+        if (!IsRequest) Check(stored, unknown, shape, place);
 
         var below = new Dictionary<string, KeptMembers>();
         foreach (var member in shape.Members)
@@ -94,6 +99,7 @@ internal sealed class JsonWalk(JsonOrigin origin, string[] unused)
         }
 
         if (MustStayExact && Rewriting.FindMerged(stored, declared, shape) is { } merged) throw Misfits.Merged(place.Path, merged, shape);
+        if (MustStayExact && unused is not null) CheckUnread(stored, declared, shape, place);
         if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
         var own = unknown.ToDictionary(member => member.Key, member => member.Value?.DeepClone());
         return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
@@ -112,12 +118,25 @@ internal sealed class JsonWalk(JsonOrigin origin, string[] unused)
         var looksRenamed = FindLacking(stored, shape).Count > 0;
         foreach (var (name, value) in unknown.ToList())
         {
-            if (!unused.Contains(RequestJson.PathOf(place.Members, name))) continue;
+            if (!IsListed(name, place)) continue;
             if (looksRenamed && SecretNodes.Open(value) is not null) continue;
             stored.Remove(name);
             unknown.Remove(name);
             Differs = true;
         }
+    }
+
+    private bool IsListed(string name, Place place) => unused?.Contains(RequestJson.PathOf(place.Members, name)) is true;
+
+    /// <summary>A sender lists its computed members, so any other value was chosen, and this type must arrive at the same.</summary>
+    private void CheckUnread(JsonObject stored, JsonShape declared, JsonShape shape, Place place)
+    {
+        var unread = shape.Members.Where(member => !member.IsRead && stored.ContainsKey(member.Name));
+        var used = unread.Where(member => !IsListed(member.Name, place)).ToList();
+        if (used.Count == 0 || Rewriting.TryRewrite(stored, declared) is not JsonObject written) return;
+
+        var lost = used.Find(member => !JsonNode.DeepEquals(SecretNodes.Open(stored[member.Name]), SecretNodes.Open(written[member.Name])));
+        if (lost is not null) throw Misfits.Unread(place.Path, lost, shape);
     }
 
     private static List<MemberShape> FindLacking(JsonObject stored, JsonShape shape)
@@ -199,7 +218,7 @@ internal sealed class JsonWalk(JsonOrigin origin, string[] unused)
     private string ReadEnum(string stored, JsonShape shape, Place place)
     {
         var renamed = shape.Values!.Rename(stored);
-        var current = origin == JsonOrigin.Request ? renamed : shape.Values.Normalize(renamed);
+        var current = IsRequest ? renamed : shape.Values.Normalize(renamed);
         Differs |= current != stored;
         return current ?? throw Misfits.UnknownValue(place.Path, place.IsSecret ? SecretJson.Hidden : stored, shape);
     }

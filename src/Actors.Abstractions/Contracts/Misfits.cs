@@ -55,16 +55,21 @@ internal static class Misfits
         $"uses '{unknown}', which {shape.Name} does not have. "
         + $"Deploy the build that has it. To do without it, put [RemovedMember(\"{unknown}\")] on {shape.Name}.");
 
-    internal static JsonException Rounded(string path, string name, JsonShape shape) => At(
+    internal static JsonException Unread(string path, MemberShape member, JsonShape shape) => AnywhereAt(
+        path,
+        $"uses '{member.Name}', which {shape.Name} computes or ignores. "
+        + $"Deploy the build that reads it. To do without it, put [RemovedMember(\"{member.Name}\")] on {shape.Name}.");
+
+    internal static JsonException Rounded(string path, string name, JsonShape shape) => AnywhereAt(
         path,
         $"would be rounded: {name} has a number that {shape.Type.Name} cannot hold exactly. "
         + "Restore the member's type, or round the number in IUpgradable.Upgrade.");
 
-    internal static JsonException Repeated(string path, string name) => At(
+    internal static JsonException Repeated(string path, string name) => AnywhereAt(
         path,
         $"would lose items: {name} has items that its set counts as repeated. Restore the list, or remove them in IUpgradable.Upgrade.");
 
-    internal static JsonException Merged(string path, MemberShape member, JsonShape shape) => At(
+    internal static JsonException Merged(string path, MemberShape member, JsonShape shape) => AnywhereAt(
         path,
         $"would lose items: '{member.Name}' of {shape.Name} has keys that its comparer counts as equal. "
         + "Restore the comparer, or merge them in IUpgradable.Upgrade.");
@@ -84,6 +89,10 @@ internal static class Misfits
 
     private static JsonException At(string path, string fault)
         => new($"The stored value at '{path}' {fault}", path, lineNumber: null, bytePositionInLine: null);
+
+    /// <summary>For a fault that a request can have too.</summary>
+    private static JsonException AnywhereAt(string path, string fault)
+        => new($"The value at '{path}' {fault}", path, lineNumber: null, bytePositionInLine: null);
 
     private static string List(List<string> names)
     {

@@ -7,14 +7,15 @@ namespace Actors.Contracts;
 
 /// <summary>
 /// The text of a command or an input. It has the value of every member, and ends with a list of the members that it does not use. A build
-/// that lacks only such members can do the work. README.md has the argument.
+/// that lacks only such members can do the work. A text without a list was not written from a type. README.md has the argument.
 /// </summary>
 internal static class RequestJson
 {
-    /// <summary>The last member of the outer object. It is left out if the request uses all of its members.</summary>
+    /// <summary>The last member of the outer object.</summary>
     internal const string Member = "$actors-unused";
 
     private const string Start = $",\"{Member}\":";
+    private const string EmptyEnd = $"{Start}[]}}";
 
     /// <summary>Writes a request as <see cref="ActorsJson.WriteRequest"/> does, and lists its unused members.</summary>
     internal static string Write(object request) => WithList(ActorsJson.WriteRequest(request), request);
@@ -33,20 +34,26 @@ internal static class RequestJson
     /// <summary>Adds the list to the text that the serializer has written for a request.</summary>
     internal static string WithList(string json, object request)
     {
+        if (json is "{}" || JsonShape.Of(request.GetType()).Kind != JsonTypeInfoKind.Object) return json;
+
         var unused = UnusedMembers.Of(request);
-        if (unused.Count == 0) return json;
+        if (unused.Count == 0) return string.Concat(json.AsSpan(..^1), EmptyEnd);
         return $"{json.AsSpan(..^1)}{Start}{JsonSerializer.Serialize(unused)}}}";
     }
 
     /// <summary>Returns only the values. They identify the request, and are what users see.</summary>
     internal static string WithoutList(string json) => Split(json).Values;
 
-    /// <summary>Returns the values, and the paths of the unused members. Any text without a valid list has only values.</summary>
-    internal static (string Values, string[] Unused) Split(string json)
+    /// <summary>Returns a text that users see and may send again. An empty list would tell them nothing.</summary>
+    internal static string WithoutEmptyList(string json) => json.EndsWith(EmptyEnd, StringComparison.Ordinal) ? WithoutList(json) : json;
+
+    /// <summary>Returns the values, and the paths of the unused members. Those are null for a text without a valid list.</summary>
+    internal static (string Values, string[]? Unused) Split(string json)
     {
-        if (!json.EndsWith("]}", StringComparison.Ordinal)) return (json, []);
+        if (json.EndsWith(EmptyEnd, StringComparison.Ordinal)) return (string.Concat(json.AsSpan(..^EmptyEnd.Length), "}"), []);
+        if (!json.EndsWith("]}", StringComparison.Ordinal)) return (json, null);
         var start = json.LastIndexOf(Start, StringComparison.Ordinal);
-        if (start < 0) return (json, []);
+        if (start < 0) return (json, null);
         try
         {
             var unused = JsonSerializer.Deserialize<string?[]>(json.AsSpan((start + Start.Length)..^1))!;
@@ -55,12 +62,12 @@ internal static class RequestJson
         catch (JsonException)
         {
             // The name is that of an inner member, or a caller's mistake, which the reader of the values reports.
-            return (json, []);
+            return (json, null);
         }
     }
 
     /// <summary>Whether a type has all of these members, so that none has to be left out before it is read.</summary>
-    internal static bool HasAll(JsonShape shape, string[] paths) => Array.TrueForAll(paths, path => Has(shape, path));
+    internal static bool HasAll(JsonShape shape, string[]? paths) => Array.TrueForAll(paths ?? [], path => Has(shape, path));
 
     /// <summary>Returns the text that a job or a saga stores for an input that it has read.</summary>
     /// <remarks>The unused members of a newer build stay, because a later build may have another default for them.</remarks>

@@ -50,6 +50,9 @@ internal sealed class SagaJson
     /// <summary>The options that read a caller's text strictly.</summary>
     internal JsonSerializerOptions Sent => UsesFields ? SentWithFields : ActorsJson.Sent;
 
+    /// <summary>Whether its properties restore the type, as those of a command do.</summary>
+    private bool IsPlain => Loss is null && !UsesFields && !_needsComparison;
+
     private JsonShape Shape => JsonShape.Of(_type, UsesFields);
 
     private JsonSerializerOptions Stored => UsesFields ? StoredWithFields : ActorsJson.Stored;
@@ -84,7 +87,11 @@ internal sealed class SagaJson
 
     /// <summary>Returns a caller's text in the form in which it is stored, with marked secrets. It invents no value for a field.</summary>
     /// <exception cref="JsonException">The text does not fit the type.</exception>
-    internal string Normalize(string json) => Rewrite(json, ActorsJson.Read(json, _type, Sent), ActorsJson.Options);
+    internal string Normalize(string json)
+    {
+        var value = IsPlain ? ActorsJson.ReadSent(json, _type) : ActorsJson.Read(json, _type, Sent);
+        return Rewrite(json, value, ActorsJson.Options);
+    }
 
     /// <summary>Marks the secrets in the result of an operator. The text stays as it is if it has none, or does not fit the type.</summary>
     internal string MarkSecrets(string json)

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Actors.Contracts;
 
@@ -34,16 +33,16 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     internal static string Modernize(string json, Type type, bool withFields = false)
     {
         var shape = JsonShape.Of(type, withFields);
-        var (values, unused) = shape.Kind == JsonTypeInfoKind.Object ? RequestJson.Split(json) : (json, []);
+        var (values, unused) = RequestJson.Split(json);
         var fits = !shape.HasDeclarations && RequestJson.HasAll(shape, unused);
         return fits ? values : WalkRequest(values, shape, unused);
     }
 
     /// <exception cref="JsonException">An object in a caller's text names none of the derived types that are allowed there.</exception>
     internal static void CheckDerivedTypes(string json, Type type, bool withFields)
-        => WalkRequest(json, JsonShape.Of(type, withFields), unused: []);
+        => WalkRequest(json, JsonShape.Of(type, withFields), unused: null);
 
-    private static string WalkRequest(string json, JsonShape shape, string[] unused)
+    private static string WalkRequest(string json, JsonShape shape, string[]? unused)
     {
         if (!TryParse(json, out var tree)) return json;
         var walk = new JsonWalk(JsonOrigin.Request, unused);
@@ -74,7 +73,7 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     internal StoredValue Read(string json, Type type, JsonOrigin origin = JsonOrigin.Stored)
     {
         var shape = JsonShape.Of(type, lenient.IncludeFields);
-        (json, var unused) = origin == JsonOrigin.Work ? RequestJson.Split(json) : (json, []);
+        (json, var unused) = origin == JsonOrigin.Work ? RequestJson.Split(json) : (json, null);
         var mayFit = !shape.NeedsWalk && !shape.DifferedLast;
         if (mayFit && ReadExactly(json, type) is { } fitting)
         {
@@ -90,6 +89,27 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
         shape.DifferedLast = walk.Differs;
         var current = walk.Differs ? Write(value) : json;
         return new StoredValue(ReadCurrent(current, type, lenient), current, kept);
+    }
+
+    /// <summary>Checks that a request which was written from a type has lost nothing by being read as this value.</summary>
+    /// <remarks>Other callers do not know the type, and get the nearest number that it holds.</remarks>
+    /// <exception cref="InexactRequestException">A number was rounded, or items or a member were dropped.</exception>
+    internal void RequireExact(string json, Type type, object value)
+    {
+        var shape = JsonShape.Of(type);
+        if (!shape.MayChangeByWriting) return;
+
+        var (values, unused) = RequestJson.Split(json);
+        if (unused is null || Rewriting.TryWrite(value, type, _whole) == values) return;
+        if (!TryParse(values, out var tree)) return;
+        try
+        {
+            new JsonWalk(JsonOrigin.TypedRequest, unused).Run(tree, shape);
+        }
+        catch (JsonException loss)
+        {
+            throw new InexactRequestException($"The sender has another form of {shape.Name} than this build. {loss.Message}", loss.Path);
+        }
     }
 
     private static object ReadCurrent(string json, Type type, JsonSerializerOptions options)

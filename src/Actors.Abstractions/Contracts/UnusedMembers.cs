@@ -15,11 +15,11 @@ internal sealed class UnusedMembers
     /// <summary>Whether each path is unused in all objects that have it.</summary>
     private readonly SortedDictionary<string, bool> _isUnused = new(StringComparer.Ordinal);
 
-    /// <summary>Returns their paths, in order. Call it only for a value that was written, and so has no cycle.</summary>
+    /// <summary>Returns their paths, in order. Call it only for an object that was written, and so has no cycle.</summary>
     internal static IReadOnlyList<string> Of(object request)
     {
         var shape = JsonShape.Of(request.GetType());
-        if (shape.Kind != JsonTypeInfoKind.Object || !MayHaveAny(shape)) return [];
+        if (!MayHaveAny(shape)) return [];
 
         var search = new UnusedMembers();
         search.Visit(request, shape, path: "");

@@ -72,6 +72,14 @@ internal sealed class UpgradeConverter(IServiceProvider services) : ExceptionCon
 }
 
 [RegisterConverter, RegisterSerializer]
+internal sealed class InexactRequestConverter(IServiceProvider services) : ExceptionConverter<InexactRequestException>(services)
+{
+    protected override ExceptionSurrogate Describe(InexactRequestException exception) => new() { JsonPath = exception.Path };
+
+    protected override InexactRequestException Create(ExceptionSurrogate sent) => new(sent.Message, sent.JsonPath);
+}
+
+[RegisterConverter, RegisterSerializer]
 internal sealed class MissingOffsetConverter(IServiceProvider services) : ExceptionConverter<MissingOffsetException>(services)
 {
     protected override ExceptionSurrogate Describe(MissingOffsetException exception) => new() { JsonPath = exception.Path };

@@ -42,7 +42,10 @@ internal sealed partial class ScheduleGrain(
         var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
         if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
 
+        // Putting a description back is no change.
         var stored = Cell.Image.State?.Schedule.Target;
+        if (stored is not null && ScheduleState.Show(stored) == target) target = stored;
+
         var isSame = stored is not null && await targets.IsSameAsync(Name, stored, target, Cell.Now.Utc, cancellationToken);
         var (caller, before) = (ActorsContext.Current, Cell.Image.State?.Context);
         var outcome = await Cell.ExecuteAsync(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Actors.Contracts;
 using Actors.Records;
 using Actors.Upgrades;
 
@@ -93,13 +94,17 @@ internal sealed record ScheduleState
     internal ScheduleState MoveTo(DateTimeOffset? next, Timetable timetable)
         => this with { NextAt = next, NextLocal = timetable.LocalOf(next) };
 
+    /// <summary>Returns a target as a description has it.</summary>
+    internal static ScheduleTarget Show(ScheduleTarget target)
+        => target.Body is { } body ? target with { Body = RequestJson.WithoutEmptyList(body) } : target;
+
     internal ScheduleDescription Describe(string name)
     {
         var timetable = Timetable.Read(Schedule, Start, out var refusal);
         return new ScheduleDescription
         {
             Name = name,
-            Schedule = Schedule,
+            Schedule = Schedule with { Target = Show(Schedule.Target) },
             IsPaused = IsPaused,
             Reason = Reason,
             Next = [.. Occurrences(timetable).Take(NextShown)],

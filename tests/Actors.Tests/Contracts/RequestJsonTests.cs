@@ -10,7 +10,8 @@ namespace Actors.Tests.Contracts;
 public sealed class RequestJsonTests
 {
     [Fact]
-    public void A_request_that_uses_all_members_has_no_list() => Assert.Equal("""{"count":0}""", RequestJson.Write(new Plain(0)));
+    public void A_request_that_uses_all_members_has_an_empty_list()
+        => Assert.Equal("""{"count":0,"$actors-unused":[]}""", RequestJson.Write(new Plain(0)));
 
     [Fact]
     public void Every_kind_of_default_is_unused()
@@ -106,7 +107,7 @@ public sealed class RequestJsonTests
         Assert.DoesNotContain("1234", SecretJson.Hide(stored), StringComparison.Ordinal);
     }
 
-    private static string[] UnusedIn(object request) => RequestJson.Split(RequestJson.Write(request)).Unused;
+    private static string[] UnusedIn(object request) => RequestJson.Split(RequestJson.Write(request)).Unused!;
 
     private static T ReadStored<T>(string json) => StoredJson.Default.Read<T>(json, JsonOrigin.Work);
 

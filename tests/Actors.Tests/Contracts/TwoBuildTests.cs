@@ -142,6 +142,18 @@ public sealed class TwoBuildTests : IAsyncLifetime
         Assert.Equal(Input, (await repeat.DescribeAsync(Cancel)).Input);
     }
 
+    [Fact]
+    public async Task A_schedule_shows_no_empty_list_and_is_unchanged_when_it_is_put_back()
+    {
+        var daily = new Schedule(ScheduleTarget.Send("a", new WithoutPacks.Stock(2))) { Interval = TimeSpan.FromDays(1) };
+        var first = await Client.Schedules.PutAsync("daily", daily, Cancel);
+
+        var second = await Client.Schedules.PutAsync("daily", first.Schedule, Cancel);
+
+        Assert.Equal("""{"count":2}""", first.Schedule.Target.Body);
+        Assert.Equal(first.Version, second.Version);
+    }
+
     private static void Older(ActorsBuilder actors) => actors.AddEntity<WithoutPacks.Shelf>().AddJob<WithoutPacks.Mailer>();
 
     private static void Newer(ActorsBuilder actors) => actors.AddEntity<WithPacks.Shelf>().AddJob<WithPacks.Mailer>();

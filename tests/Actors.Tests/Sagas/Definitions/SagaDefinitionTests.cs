@@ -98,7 +98,7 @@ public sealed class SagaDefinitionTests
     public void An_input_is_read_strictly_and_kept_in_one_form(string json, bool fits)
     {
         var (input, refusal) = TripSaga.Blueprint.ReadInput("t", json);
-        Assert.Equal(fits ? """{"id":"a","amount":7}""" : "", input);
+        Assert.Equal(fits ? """{"id":"a","amount":7,"$actors-unused":[]}""" : "", input);
         Assert.Equal(fits ? null : ActorsErrorCode.InvalidRequest, refusal?.Code);
     }
 

@@ -32,7 +32,7 @@ internal sealed partial class Transcript
 
     public override string ToString() => _text.ToString();
 
-    internal void Add(string kind, string text) => _text.Append(kind).Append(' ').Append(text).Append('\n');
+    internal void Add(string kind, string text) => _text.Append(kind).Append(' ').Append(EmptyList().Replace(text, "")).Append('\n');
 
     /// <summary>
     /// Leaves out what is random, an empty list of items in doubt, and what depends on the number of commits: the saga's version, and the
@@ -67,6 +67,10 @@ internal sealed partial class Transcript
 
     [GeneratedRegex(""","(version|callerNonce)":\d+|,"itemsInDoubt":\[\]""")]
     private static partial Regex Incidental();
+
+    // Earlier releases end no request with a list of its unused members.
+    [GeneratedRegex(""","\$actors-unused":\[\]""")]
+    private static partial Regex EmptyList();
 
     [GeneratedRegex("""(?<="id":")[0-9a-f]{32}""")]
     private static partial Regex ClaimId();
