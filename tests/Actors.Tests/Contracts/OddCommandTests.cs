@@ -271,7 +271,7 @@ public sealed class OddCommandTests(OddCommandHost node) : IClassFixture<OddComm
 
         var (values, unused) = RequestJson.Split(marked);
         Assert.Equal("""{"tags":["a"],"logins":[{"password":"***"}],"tip":null,"fee":5}""", SecretJson.Hide(values));
-        Assert.Contains("fee", unused);
+        Assert.Contains("fee", unused!);
     }
 
     [Fact]

@@ -2,8 +2,10 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Actors.Tests.EntityFramework;
 
+[Alias("Actors.Tests.EntityFramework.IMemoWriterGrain")]
 internal interface IMemoWriterGrain : IGrainWithStringKey
 {
+    [Alias("Write")]
     Task WriteAsync(bool saves);
 }
 
