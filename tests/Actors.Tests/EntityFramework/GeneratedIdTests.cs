@@ -114,6 +114,17 @@ public sealed class GeneratedIdTests : IDisposable
     }
 
     [Fact]
+    public void A_zero_that_is_named_like_a_foreign_key_to_a_new_row_is_that_rows_id()
+    {
+        var order = new Order();
+        _db.Add(new Voucher { Sale = order });
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => _db.Enqueue(new Mail { SaleId = order.Id }));
+
+        Assert.Contains("Order.Id", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_way_that_the_refusal_names_gives_the_job_its_id()
     {
         using var transaction = _db.Database.BeginTransaction();
