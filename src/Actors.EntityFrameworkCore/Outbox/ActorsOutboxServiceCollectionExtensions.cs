@@ -50,7 +50,7 @@ public static class ActorsOutboxServiceCollectionExtensions
         services.AddMetrics();
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(OutboxOptions<>)));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, RequestGuard>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IIncomingGrainCallFilter, GrainCallGuard>());
+        GrainCallGuard.AddTo(services);
         var builder = DbContextOutbox.Add<TContext>(services);
         services.AddSingleton(provider => OutboxOf(provider).CreateOutbox<TContext>());
 

@@ -90,6 +90,7 @@ public abstract class BooksHost : SharedHost
             .AddJob<WriteMemo, Memo>(job => job.Retention(TimeSpan.FromDays(5)))
             .Services
             .AddPooledDbContextFactory<Books>(_useDatabase)
+            .AddSingleton<IIncomingGrainCallFilter, SavingFilter>()
             .AddActorsOutbox<Books>()
             .AddActorsFilter<EmptyFilter>()
             .AddSubscriber<Copier>("copier", options => options.On<Journal, Appended>().KeyPrefix = "copied"));

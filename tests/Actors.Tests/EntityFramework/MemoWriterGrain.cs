@@ -7,6 +7,9 @@ internal interface IMemoWriterGrain : IGrainWithStringKey
 {
     [Alias("Write")]
     Task WriteAsync(bool saves);
+
+    [Alias("LeaveToFilter")]
+    Task LeaveToFilterAsync();
 }
 
 /// <summary>A grain of the application that uses the outbox.</summary>
@@ -17,5 +20,26 @@ internal sealed class MemoWriterGrain(IDbContextFactory<Books> contexts) : Grain
         await using var books = await contexts.CreateDbContextAsync();
         books.Enqueue(new Memo("from a grain"));
         if (saves) await books.SaveChangesAsync();
+    }
+
+    public Task LeaveToFilterAsync() => Task.FromResult(SavingFilter.Books.Enqueue(new Memo("from a filter")));
+}
+
+/// <summary>A unit of work around a call.</summary>
+internal sealed class SavingFilter(IDbContextFactory<Books> contexts) : IIncomingGrainCallFilter
+{
+    private static readonly AsyncLocal<Books> Current = new();
+
+    internal static Books Books => Current.Value!;
+
+    public Task Invoke(IIncomingGrainCallContext context)
+        => context.MethodName == nameof(IMemoWriterGrain.LeaveToFilterAsync) ? SaveAfterAsync(context) : context.Invoke();
+
+    private async Task SaveAfterAsync(IIncomingGrainCallContext context)
+    {
+        await using var books = await contexts.CreateDbContextAsync();
+        Current.Value = books;
+        await context.Invoke();
+        await books.SaveChangesAsync();
     }
 }

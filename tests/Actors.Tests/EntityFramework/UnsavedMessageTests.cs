@@ -117,6 +117,14 @@ public sealed class UnsavedMessageTests(SqliteBooks app)
         Assert.Contains("the job 'memo'", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_filter_that_was_registered_before_the_outbox_can_save_for_a_grain()
+    {
+        await app.Host.Grains.GetGrain<IMemoWriterGrain>("a").LeaveToFilterAsync();
+
+        await Eventually.HoldsAsync(async () => await app.CountLinesAsync("from a filter") == 1);
+    }
+
     private static string Forget(Books books) => books.Enqueue(new Memo("forgotten"));
 
     private static async Task SaveLaterAsync(IDbContextFactory<Books> contexts, Task responding)

@@ -1,11 +1,20 @@
 using Actors.Jobs;
 using Actors.Records;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Fails a call of an application's grain that would return although it has not saved a message.</summary>
 internal sealed class GrainCallGuard : IIncomingGrainCallFilter
 {
+    internal static void AddTo(IServiceCollection services)
+    {
+        if (services.Any(service => service.ImplementationType == typeof(GrainCallGuard))) return;
+
+        // First, because a filter of the application can save for the method.
+        services.Insert(0, ServiceDescriptor.Singleton<IIncomingGrainCallFilter, GrainCallGuard>());
+    }
+
     public Task Invoke(IIncomingGrainCallContext context)
     {
         // Jobs and steps have their own check, and the other calls of these run no code of the application.
