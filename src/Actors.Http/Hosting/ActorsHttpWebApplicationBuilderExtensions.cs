@@ -37,7 +37,7 @@ public static class ActorsHttpWebApplicationBuilderExtensions
         StartGate.AddCheck<ExposureCheck>(services);
         builder.AddActorsLogging();
         services.AddActorsClient();
-        services.AddHostedService<AddressCheck>();
+        AddressCheck.AddTo(services);
         services.TryAddSingleton<MappedApi>();
         services.AddSingleton<IConnectionListenerFactory, LoopbackOnly>();
         MemoryAdmission.AddTo(services);

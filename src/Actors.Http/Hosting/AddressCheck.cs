@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
@@ -15,6 +17,14 @@ namespace Actors.Hosting;
 internal sealed class AddressCheck(
     EndpointDataSource endpoints, IServer server, IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, MappedApi api) : LifecycleService
 {
+    internal static void AddTo(IServiceCollection services)
+    {
+        if (services.Any(service => service.ImplementationType == typeof(AddressCheck))) return;
+
+        // First, so that a host which is refused has not replaced the registered schedules of a running cluster.
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService, AddressCheck>());
+    }
+
     /// <summary>The application's endpoints and the server's addresses are known only after the server has started.</summary>
     public override Task StartedAsync(CancellationToken cancellationToken)
     {

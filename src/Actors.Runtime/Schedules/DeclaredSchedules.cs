@@ -8,8 +8,8 @@ namespace Actors.Schedules;
 internal sealed record DeclaredSchedule(string Name, Schedule Schedule);
 
 /// <summary>
-/// Stores the schedules that the host has registered, as the last step of its start. So a host that cannot start replaces none. If the
-/// store is down, the host starts without them, and tries again in the background.
+/// Stores the schedules that the host has registered, when its hosted services and its web server have started. So a host in which one of
+/// those fails replaces none. If the store is down, the host starts without them, and tries again in the background.
 /// </summary>
 internal sealed partial class DeclaredSchedules(
     IEnumerable<DeclaredSchedule> declared,

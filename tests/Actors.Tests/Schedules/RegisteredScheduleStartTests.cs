@@ -1,8 +1,11 @@
 using Actors.Entities.Counters;
+using Actors.Hosting;
 using Actors.Schedules;
+using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Tests.Schedules;
@@ -41,15 +44,38 @@ public sealed class RegisteredScheduleStartTests
         await node.StopAsync(Cancel);
     }
 
+    [Fact]
+    public async Task A_host_whose_addresses_are_refused_replaces_no_schedule()
+    {
+        var put = new HeldPut();
+        put.Released.SetResult();
+        await using var node = Build(put, builder =>
+        {
+            builder.UseOrleans(silo => silo.UseLocalhostClustering(LoopbackPorts.Next(), LoopbackPorts.Next()).AddActors(AddBilling));
+            builder.AddActorsHttp();
+        });
+        node.MapActorsApi();
+        node.MapActorsApi();
+
+        await Assert.ThrowsAsync<ActorsSetupException>(() => node.StartAsync(Cancel));
+        await node.StopAsync(Cancel);
+
+        Assert.False(put.Arrived.Task.IsCompleted);
+    }
+
     private static Task<ScheduleDescription?> DescribeAsync(WebApplication node)
         => node.Services.GetRequiredService<ActorsClient>().Schedules.DescribeAsync("billing", Cancel);
 
-    private static WebApplication Build(HeldPut put)
+    private static void AddBilling(ActorsBuilder actors) => actors.UseMemory()
+        .AddSchedule("billing", new Schedule(ScheduleTarget.Send("bills", new Counter.Add(1))) { Interval = TimeSpan.FromHours(1) });
+
+    private static WebApplication Build(HeldPut put) => Build(put, builder => builder.AddActorsServer(AddBilling));
+
+    private static WebApplication Build(HeldPut put, Action<WebApplicationBuilder> addActors)
     {
-        var billing = new Schedule(ScheduleTarget.Send("bills", new Counter.Add(1))) { Interval = TimeSpan.FromHours(1) };
-        var builder = WebApplication.CreateBuilder(["--Actors:Http:Urls=http://127.0.0.1:0"]);
+        var builder = WebApplication.CreateBuilder(["--urls=http://127.0.0.1:0", "--Actors:Http:Urls=http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
-        builder.AddActorsServer(actors => actors.UseMemory().AddSchedule("billing", billing));
+        addActors(builder);
         builder.Services.AddSingleton<IIncomingGrainCallFilter>(put);
         return builder.Build();
     }
