@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
 
@@ -41,7 +42,7 @@ internal sealed class HeldCall(LabSaga sender, SagaCommand command, CommandCall 
     internal string Name => $"{(_postponed == 0 ? "" : $"repeat {_postponed} of ")}the {Verb} of '{sender.Path}{Step}'";
 
     /// <summary>What must be the same in all attempts, with the key. Other headers need not be: a token can be renewed.</summary>
-    internal string Text => $"{Target} {command.Body}";
+    internal string Text => $"{Target} {RequestJson.WithoutList(command.Body)}";
 
     internal string? Key => command.Attempt?.IdempotencyKey;
 
