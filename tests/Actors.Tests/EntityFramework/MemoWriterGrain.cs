@@ -10,6 +10,9 @@ internal interface IMemoWriterGrain : IGrainWithStringKey
 
     [Alias("LeaveToFilter")]
     Task LeaveToFilterAsync();
+
+    [Alias("Stream")]
+    IAsyncEnumerable<string> StreamAsync();
 }
 
 /// <summary>A grain of the application that uses the outbox.</summary>
@@ -20,6 +23,14 @@ internal sealed class MemoWriterGrain(IDbContextFactory<Books> contexts) : Grain
         await using var books = await contexts.CreateDbContextAsync();
         books.Enqueue(new Memo("from a grain"));
         if (saves) await books.SaveChangesAsync();
+    }
+
+    public async IAsyncEnumerable<string> StreamAsync()
+    {
+        await using var books = await contexts.CreateDbContextAsync();
+        yield return books.Enqueue(new Memo("from a stream"));
+        await Task.Yield();
+        await books.SaveChangesAsync();
     }
 
     public Task LeaveToFilterAsync() => Task.FromResult(SavingFilter.Books.Enqueue(new Memo("from a filter")));

@@ -125,6 +125,14 @@ public sealed class UnsavedMessageTests(SqliteBooks app)
         await Eventually.HoldsAsync(async () => await app.CountLinesAsync("from a filter") == 1);
     }
 
+    [Fact]
+    public async Task A_grain_that_streams_its_reply_can_save_after_the_last_item()
+    {
+        await app.Host.Grains.GetGrain<IMemoWriterGrain>("a").StreamAsync().WithBatchSize(1).ToListAsync(Cancel);
+
+        await Eventually.HoldsAsync(async () => await app.CountLinesAsync("from a stream") == 1);
+    }
+
     private static string Forget(Books books) => books.Enqueue(new Memo("forgotten"));
 
     private static async Task SaveLaterAsync(IDbContextFactory<Books> contexts, Task responding)

@@ -19,7 +19,10 @@ internal sealed class GrainCallGuard : IIncomingGrainCallFilter
     {
         // Jobs and steps have their own check, and the other calls of these run no code of the application.
         var isOwn = context.Grain is IRecordGrain or ISystemTarget;
-        return isOwn ? context.Invoke() : GuardAsync(context);
+
+        // One such call returns only some items of the method, which can save after the last one.
+        var isPartOfMethod = context.InterfaceMethod.DeclaringType == typeof(IAsyncEnumerableGrainExtension);
+        return isOwn || isPartOfMethod ? context.Invoke() : GuardAsync(context);
     }
 
     private static async Task GuardAsync(IIncomingGrainCallContext context)
@@ -30,7 +33,8 @@ internal sealed class GrainCallGuard : IIncomingGrainCallFilter
 
         throw new InvalidOperationException(
             $"{context.InterfaceName}.{context.MethodName} would succeed without saving its outbox message for {subject}. "
-            + "Its other work may be done. Call SaveChanges after you add the message, and before the method returns. "
+            + "Its other work may be done, and a later save of that context still sends the message. "
+            + "Call SaveChanges after you add the message, and before the method returns. "
             + "To drop the message, call ChangeTracker.Clear() and then SaveChanges.");
     }
 }
