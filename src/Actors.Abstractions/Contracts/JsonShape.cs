@@ -51,6 +51,9 @@ internal sealed class JsonShape
 
     internal string Name => TypeNames.Of(Type);
 
+    /// <summary>Whether public fields are members of this form.</summary>
+    internal bool WithFields => _withFields;
+
     /// <summary><see cref="JsonTypeInfoKind.None"/> for single values, and for types with a converter, which is trusted.</summary>
     internal JsonTypeInfoKind Kind { get; }
 

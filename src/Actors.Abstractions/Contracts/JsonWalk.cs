@@ -41,10 +41,13 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
     /// <summary>Whether the value was changed, or has other members than its type.</summary>
     internal bool Differs { get; private set; }
 
-    /// <summary>Whether the value must be refused if reading it would round a number, or drop an item or an ignored member.</summary>
-    private bool MustStayExact => origin is JsonOrigin.State or JsonOrigin.Work or JsonOrigin.TypedRequest;
+    private bool MustStayExact => IsExact(origin);
 
     private bool IsRequest => origin is JsonOrigin.Request or JsonOrigin.TypedRequest;
+
+    /// <summary>Whether such a text was written from a type. Reading it must then round no number, and drop no item.</summary>
+    internal static bool IsExact(JsonOrigin origin)
+        => origin is JsonOrigin.Stored or JsonOrigin.State or JsonOrigin.Work or JsonOrigin.TypedRequest;
 
     /// <summary>Changes a value in place, or returns another one.</summary>
     internal (JsonNode? Value, KeptMembers? Kept) Run(JsonNode? value, JsonShape shape) => Visit(value, shape, new Place("$"));
@@ -99,7 +102,9 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
         }
 
         if (MustStayExact && Rewriting.FindMerged(stored, declared, shape) is { } merged) throw Misfits.Merged(place.Path, merged, shape);
-        if (MustStayExact && unused is not null) CheckUnread(stored, declared, shape, place);
+
+        // A list says nothing about the members below a field.
+        if (MustStayExact && unused is not null && !shape.WithFields) CheckUnread(stored, declared, shape, place);
         if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
         var own = unknown.ToDictionary(member => member.Key, member => member.Value?.DeepClone());
         return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
@@ -109,7 +114,8 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
     private bool IsUnknown(string name, JsonShape shape)
     {
         if (origin == JsonOrigin.Work && shape.SkipsUnknownMembers) return false;
-        return shape.Find(name) is { } member ? MustStayExact && member.IsIgnored : !shape.HasExtensionData;
+        if (shape.Find(name) is not { } member) return !shape.HasExtensionData;
+        return member.IsIgnored && origin is JsonOrigin.State or JsonOrigin.Work;
     }
 
     private void DropUnused(JsonObject stored, Dictionary<string, JsonNode?> unknown, JsonShape shape, Place place)
@@ -118,7 +124,7 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
         var looksRenamed = FindLacking(stored, shape).Count > 0;
         foreach (var (name, value) in unknown.ToList())
         {
-            if (!IsListed(name, place)) continue;
+            if (!IsUnused(name, place)) continue;
             if (looksRenamed && SecretNodes.Open(value) is not null) continue;
             stored.Remove(name);
             unknown.Remove(name);
@@ -126,17 +132,22 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
         }
     }
 
-    private bool IsListed(string name, Place place) => unused?.Contains(RequestJson.PathOf(place.Members, name)) is true;
+    private bool IsUnused(string name, Place place)
+        => unused!.Contains(RequestJson.PathOf(place.Members, name)) || IsComputedBySender(name, place);
 
-    /// <summary>A sender lists its computed members, so any other value was chosen, and this type must arrive at the same.</summary>
+    private bool IsComputedBySender(string name, Place place)
+        => unused!.Contains(RequestJson.AsComputed(RequestJson.PathOf(place.Members, name)));
+
+    /// <summary>A value that the sender has not computed was chosen, even a default. This type must arrive at the same.</summary>
     private void CheckUnread(JsonObject stored, JsonShape declared, JsonShape shape, Place place)
     {
-        var unread = shape.Members.Where(member => !member.IsRead && stored.ContainsKey(member.Name));
-        var used = unread.Where(member => !IsListed(member.Name, place)).ToList();
+        var used = shape.Members.Where(member => !member.IsRead && stored.ContainsKey(member.Name) && IsChosen(member)).ToList();
         if (used.Count == 0 || Rewriting.TryRewrite(stored, declared) is not JsonObject written) return;
 
         var lost = used.Find(member => !JsonNode.DeepEquals(SecretNodes.Open(stored[member.Name]), SecretNodes.Open(written[member.Name])));
         if (lost is not null) throw Misfits.Unread(place.Path, lost, shape);
+
+        bool IsChosen(MemberShape member) => member.IsIgnored ? !IsUnused(member.Name, place) : !IsComputedBySender(member.Name, place);
     }
 
     private static List<MemberShape> FindLacking(JsonObject stored, JsonShape shape)

@@ -15,6 +15,7 @@ internal static class RequestJson
     internal const string Member = "$actors-unused";
 
     private const string Start = $",\"{Member}\":";
+    private const char Computed = '=';
     private const string EmptyEnd = $"{Start}[]}}";
 
     /// <summary>Writes a request as <see cref="ActorsJson.WriteRequest"/> does, and lists its unused members.</summary>
@@ -67,7 +68,8 @@ internal static class RequestJson
     }
 
     /// <summary>Whether a type has all of these members, so that none has to be left out before it is read.</summary>
-    internal static bool HasAll(JsonShape shape, string[]? paths) => Array.TrueForAll(paths ?? [], path => Has(shape, path));
+    internal static bool HasAll(JsonShape shape, string[]? paths)
+        => Array.TrueForAll(paths ?? [], path => Has(shape, path.TrimStart(Computed)));
 
     /// <summary>Returns the text that a job or a saga stores for an input that it has read.</summary>
     /// <remarks>The unused members of a newer build stay, because a later build may have another default for them.</remarks>
@@ -84,6 +86,9 @@ internal static class RequestJson
 
     /// <summary>The path of a member. All items of a collection have the path of that collection.</summary>
     internal static string PathOf(string owner, string member) => owner.Length == 0 ? member : $"{owner}.{member}";
+
+    /// <summary>The entry of a member that the sender computes. Any other entry has its default.</summary>
+    internal static string AsComputed(string path) => $"{Computed}{path}";
 
     private static bool Has(JsonShape shape, string path)
     {

@@ -13,7 +13,8 @@ internal static class Rewriting
     {
         try
         {
-            return JsonSerializer.SerializeToNode(stored.Deserialize(shape.Type, ActorsJson.Stored), shape.Type, ActorsJson.Stored);
+            var options = OptionsOf(shape);
+            return JsonSerializer.SerializeToNode(stored.Deserialize(shape.Type, options), shape.Type, options);
         }
         catch (Exception)
         {
@@ -43,7 +44,7 @@ internal static class Rewriting
         if (keyed.Count == 0) return null;
         try
         {
-            var owner = stored.Deserialize(declared.Type, ActorsJson.Stored)!;
+            var owner = stored.Deserialize(declared.Type, OptionsOf(declared))!;
             return keyed.Find(member => member.Get!(owner) is IEnumerable restored && HasMerged(member, restored));
         }
         catch (Exception)
@@ -65,4 +66,6 @@ internal static class Rewriting
     }
 
     internal static int CountDistinct(JsonArray items) => items.DistinctBy(item => item?.ToJsonString()).Count();
+
+    private static JsonSerializerOptions OptionsOf(JsonShape shape) => shape.WithFields ? SagaJson.StoredWithFields : ActorsJson.Stored;
 }

@@ -11,8 +11,9 @@ namespace Actors.Contracts;
 /// </summary>
 internal sealed class SagaJson
 {
+    internal static readonly JsonSerializerOptions StoredWithFields = ActorsJson.WithFields(ActorsJson.Stored);
+
     private static readonly ConcurrentDictionary<Type, SagaJson> Known = new();
-    private static readonly JsonSerializerOptions StoredWithFields = ActorsJson.WithFields(ActorsJson.Stored);
     private static readonly JsonSerializerOptions SentWithFields = ActorsJson.WithFields(ActorsJson.Sent);
     private static readonly StoredJson FieldReader = new(StoredWithFields);
 
@@ -50,8 +51,7 @@ internal sealed class SagaJson
     /// <summary>The options that read a caller's text strictly.</summary>
     internal JsonSerializerOptions Sent => UsesFields ? SentWithFields : ActorsJson.Sent;
 
-    /// <summary>Whether its properties restore the type, as those of a command do.</summary>
-    private bool IsPlain => Loss is null && !UsesFields && !_needsComparison;
+    private StoredJson Reader => UsesFields ? FieldReader : StoredJson.Default;
 
     private JsonShape Shape => JsonShape.Of(_type, UsesFields);
 
@@ -76,7 +76,7 @@ internal sealed class SagaJson
     {
         if (Loss is not null) throw new JsonException($"{Loss} The stored value may lack this data, so make a new member 'required'.");
 
-        var (value, current, _) = (UsesFields ? FieldReader : StoredJson.Default).Read(json, _type, origin);
+        var (value, current, _) = Reader.Read(json, _type, origin);
         if (!_needsComparison) return value;
 
         var restored = JsonSerializer.SerializeToNode(value, _type, Stored);
@@ -89,7 +89,10 @@ internal sealed class SagaJson
     /// <exception cref="JsonException">The text does not fit the type.</exception>
     internal string Normalize(string json)
     {
-        var value = IsPlain ? ActorsJson.ReadSent(json, _type) : ActorsJson.Read(json, _type, Sent);
+        var value = ActorsJson.Read(json, _type, Sent);
+
+        // No step can read a type with a loss, so its values do not matter.
+        if (Loss is null) Reader.RequireExact(json, _type, value);
         return Rewrite(json, value, ActorsJson.Options);
     }
 

@@ -77,7 +77,7 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
         var mayFit = !shape.NeedsWalk && !shape.DifferedLast;
         if (mayFit && ReadExactly(json, type) is { } fitting)
         {
-            var mayLose = origin is JsonOrigin.State or JsonOrigin.Work && shape.MayChangeByWriting;
+            var mayLose = JsonWalk.IsExact(origin) && shape.MayChangeByWriting;
             var isSafe = !mayLose || WritesBack(fitting, type, json);
             if (isSafe) return new StoredValue(fitting, json, Kept: null);
         }
@@ -96,7 +96,7 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     /// <exception cref="InexactRequestException">A number was rounded, or items or a member were dropped.</exception>
     internal void RequireExact(string json, Type type, object value)
     {
-        var shape = JsonShape.Of(type);
+        var shape = JsonShape.Of(type, lenient.IncludeFields);
         if (!shape.MayChangeByWriting) return;
 
         var (values, unused) = RequestJson.Split(json);

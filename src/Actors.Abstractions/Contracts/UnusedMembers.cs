@@ -15,6 +15,9 @@ internal sealed class UnusedMembers
     /// <summary>Whether each path is unused in all objects that have it.</summary>
     private readonly SortedDictionary<string, bool> _isUnused = new(StringComparer.Ordinal);
 
+    /// <summary>The paths that at least one object does not compute.</summary>
+    private readonly HashSet<string> _settable = [];
+
     /// <summary>Returns their paths, in order. Call it only for an object that was written, and so has no cycle.</summary>
     internal static IReadOnlyList<string> Of(object request)
     {
@@ -23,7 +26,7 @@ internal sealed class UnusedMembers
 
         var search = new UnusedMembers();
         search.Visit(request, shape, path: "");
-        return [.. search._isUnused.Where(member => member.Value).Select(member => member.Key)];
+        return [.. search._isUnused.Where(member => member.Value).Select(member => search.EntryOf(member.Key))];
     }
 
     private static bool MayHaveAny(JsonShape shape) => HasOptionalMembers.GetOrAdd(
@@ -91,6 +94,8 @@ internal sealed class UnusedMembers
         }
     }
 
+    private string EntryOf(string path) => _settable.Contains(path) ? path : RequestJson.AsComputed(path);
+
     private void Visit(object? value, JsonShape? declared, string path)
     {
         if (value is null || declared is null || !MayHaveAny(declared)) return;
@@ -113,6 +118,7 @@ internal sealed class UnusedMembers
             var value = property.Get!(owner);
             if (property.ShouldSerialize?.Invoke(owner, value) is false) continue;
 
+            if (!member.IsComputed) _settable.Add(inner);
             var isUnused = _isUnused.GetValueOrDefault(inner, true);
             _isUnused[inner] = isUnused && (member.IsComputed || HasDefault(owner, property, value, withoutSetters));
             Visit(value, member.Shape, inner);

@@ -4,7 +4,7 @@ using Actors.Contracts;
 
 namespace Actors.Tests.Contracts;
 
-/// <summary>A request that another build has written from its own type is read exactly, or refused.</summary>
+/// <summary>A value that another build has written from its own type is read exactly, or refused.</summary>
 public sealed class ExactRequestTests
 {
     [Fact]
@@ -36,6 +36,46 @@ public sealed class ExactRequestTests
     [Fact]
     public void A_signal_is_not_rounded()
         => Assert.ThrowsAny<JsonException>(() => SagaJson.Of(typeof(Narrow)).Normalize(SagaJson.WriteSignal(new Wide(1234567.891))));
+
+    [Fact]
+    public void A_signal_with_fields_is_not_rounded()
+        => Assert.ThrowsAny<JsonException>(() => SagaJson.Of(typeof((float, int))).Normalize(SagaJson.WriteSignal((1234567.891, 1))));
+
+    [Fact]
+    public void A_default_value_is_not_replaced_by_a_computed_one()
+    {
+        var free = new Priced(Count: 2, Total: 0);
+
+        AssertRefused<Totalled>(free, "[RemovedMember(\"total\")]");
+        Assert.Throws<JsonException>(() => ReadStored<Totalled>(RequestJson.Write(free)));
+    }
+
+    [Fact]
+    public void A_reply_or_an_event_is_not_rounded_and_loses_no_items()
+    {
+        Assert.Throws<JsonException>(() => StoredJson.Default.Read<Narrow>(ActorsJson.Write(new Wide(1234567.891))));
+        Assert.Throws<JsonException>(() => StoredJson.Default.Read<float>(ActorsJson.Write(1234567.891)));
+        Assert.Throws<JsonException>(() => StoredJson.Default.Read<AsSet>(ActorsJson.Write(new AsList(["a", "a"]))));
+    }
+
+    [Fact]
+    public void A_stored_signal_or_result_is_not_rounded()
+    {
+        Assert.Throws<JsonException>(() => ReadResult<Narrow>(new Wide(1234567.891), JsonOrigin.Stored));
+        Assert.Throws<JsonException>(() => ReadResult<(float, int)>((1234567.891, 1), JsonOrigin.Stored));
+    }
+
+    [Fact]
+    public void A_result_keeps_its_set_of_tuples()
+    {
+        HashSet<(int, int)> pairs = [(1, 2), (3, 4)];
+
+        Assert.Equal(pairs, ReadResult<HashSet<(int, int)>>(pairs, JsonOrigin.Stored));
+    }
+
+    [Fact]
+    public void The_response_of_a_service_gets_the_nearest_number()
+        => Assert.Equal(new Narrow(1234567.9f), ReadResult<Narrow>(new Wide(1234567.891), JsonOrigin.Response));
 
     [Fact]
     public void A_value_that_the_other_type_holds_is_accepted()
@@ -77,6 +117,9 @@ public sealed class ExactRequestTests
 
     private static T ReadStored<T>(string json) => StoredJson.Default.Read<T>(json, JsonOrigin.Work);
 
+    private static T ReadResult<T>(object result, JsonOrigin origin)
+        => (T)SagaJson.Of(typeof(T)).Read(SagaJson.Of(result.GetType()).Write(result).Text, origin);
+
     private static void AssertRefused<T>(object request, string cause)
     {
         var refusal = Assert.ThrowsAny<JsonException>(() => Send<T>(request));
@@ -99,6 +142,13 @@ public sealed class ExactRequestTests
     internal sealed record Computed(string To)
     {
         public string Subject => $"Hello {To}";
+    }
+
+    internal sealed record Priced(int Count, int Total = 0);
+
+    internal sealed record Totalled(int Count)
+    {
+        public int Total => 2 * Count;
     }
 
     internal sealed record Varying(string To)

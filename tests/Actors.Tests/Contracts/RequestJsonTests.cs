@@ -17,7 +17,7 @@ public sealed class RequestJsonTests
     public void Every_kind_of_default_is_unused()
     {
         Assert.Equal(
-            ["day", "doubled", "label", "level", "note", "size", "tags", "twice", "wait"],
+            ["day", "=doubled", "label", "level", "note", "size", "tags", "twice", "wait"],
             UnusedIn(new Defaults(2, Note: null)));
     }
 
@@ -26,7 +26,7 @@ public sealed class RequestJsonTests
     {
         var request = new Defaults(2, "", Size: 0, Day: null, TimeSpan.FromDays(1), Tags: ["a"]) { Label = null, Twice = 0, Level = [] };
 
-        Assert.Equal(["doubled"], UnusedIn(request));
+        Assert.Equal(["=doubled"], UnusedIn(request));
     }
 
     [Fact]
