@@ -59,7 +59,7 @@ public static class ActorsJson
     internal static object ReadSent(string json, Type type)
     {
         var value = Read(json, type, Sent);
-        StoredJson.Default.RequireExact(json, type, value);
+        StoredJson.Default.RequireExactRequest(json, type, value);
         return value;
     }
 

@@ -23,9 +23,8 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
         if (published is null) return ReadMoved(exactName is null ? received.Type : EventTypes.ShortNameOf(exactName));
         if (EventTypes.AreRelated(wanted, published)) return Read(published);
         if (!HasWantedName) return null;
+        if (EventTypes.IsCopy(wanted, published)) return ReadCopy();
 
-        // Both types exist, so members that only one of them has are no sign of a rename.
-        if (EventTypes.IsCopy(wanted, published)) return StoredJson.Default.Read(received.Data, wanted, JsonOrigin.Response).Value;
         SubscriberInstruments.Skipped(received.Kind);
         LogNamesake(received.Id, published, wanted);
         return null;
@@ -115,8 +114,21 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
 
     private object Read(Type type) => StoredJson.Default.Read(received.Data, type).Value;
 
-    private object ReadStrictly(Type type) => SecretJson.Read(received.Data, type, ActorsJson.Options)
-        ?? throw new InvalidOperationException($"The data of the event '{received.Type}' is null. Read it as a FeedEvent.");
+    // Both types exist, so members that only one of them has are no sign of a rename.
+    private object ReadCopy() => RequireExact(wanted, StoredJson.Default.Read(received.Data, wanted, JsonOrigin.Response).Value);
+
+    private object ReadStrictly(Type type)
+    {
+        var value = SecretJson.Read(received.Data, type, ActorsJson.Options)
+            ?? throw new InvalidOperationException($"The data of the event '{received.Type}' is null. Read it as a FeedEvent.");
+        return RequireExact(type, value);
+    }
+
+    private object RequireExact(Type type, object value)
+    {
+        StoredJson.Default.RequireExact(received.Data, type, value);
+        return value;
+    }
 
     private void ReportSkip(Exception? cause)
     {

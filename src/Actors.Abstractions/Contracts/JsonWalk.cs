@@ -27,8 +27,8 @@ internal enum JsonOrigin
     /// <summary>A stored command or input. It is carried out, so it must not be read without anything that it uses.</summary>
     Work = 6,
 
-    /// <summary>A request that its sender has written from a type, and that the serializer has accepted. It must have lost nothing.</summary>
-    TypedRequest = 7,
+    /// <summary>A text that was written from a type, and that the serializer has read. Only its values are checked.</summary>
+    Accepted = 7,
 }
 
 /// <summary>
@@ -41,13 +41,10 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
     /// <summary>Whether the value was changed, or has other members than its type.</summary>
     internal bool Differs { get; private set; }
 
-    private bool MustStayExact => IsExact(origin);
+    /// <summary>Whether the text was written from a type. Reading it must then round no number, and drop no item.</summary>
+    private bool MustStayExact => origin is JsonOrigin.Stored or JsonOrigin.State or JsonOrigin.Work or JsonOrigin.Accepted;
 
-    private bool IsRequest => origin is JsonOrigin.Request or JsonOrigin.TypedRequest;
-
-    /// <summary>Whether such a text was written from a type. Reading it must then round no number, and drop no item.</summary>
-    internal static bool IsExact(JsonOrigin origin)
-        => origin is JsonOrigin.Stored or JsonOrigin.State or JsonOrigin.Work or JsonOrigin.TypedRequest;
+    private bool IsRequest => origin is JsonOrigin.Request or JsonOrigin.Accepted;
 
     /// <summary>Changes a value in place, or returns another one.</summary>
     internal (JsonNode? Value, KeptMembers? Kept) Run(JsonNode? value, JsonShape shape) => Visit(value, shape, new Place("$"));
@@ -97,6 +94,7 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
             if (member.Shape is not { } part) continue;
             var inner = place with { Path = $"{place.Path}.{member.Name}", IsSecret = place.IsSecret || member.IsSecret };
             inner = inner with { Member = member, Owner = shape, Members = RequestJson.PathOf(place.Members, member.Name) };
+            inner = inner with { IsInField = place.IsInField || member.IsOnlyForSagas };
             var kept = VisitChild(stored, member.Name, part, inner, member.IsSecret);
             if (kept is not null) below.Add(member.Name, kept with { IsMarked = member.IsSecret });
         }
@@ -104,7 +102,7 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
         if (MustStayExact && Rewriting.FindMerged(stored, declared, shape) is { } merged) throw Misfits.Merged(place.Path, merged, shape);
 
         // A list says nothing about the members below a field.
-        if (MustStayExact && unused is not null && !shape.WithFields) CheckUnread(stored, declared, shape, place);
+        if (MustStayExact && unused is not null && !place.IsInField) CheckUnread(stored, declared, shape, place);
         if (origin != JsonOrigin.State || place.IsInList || unknown.Count + below.Count == 0) return null;
         var own = unknown.ToDictionary(member => member.Key, member => member.Value?.DeepClone());
         return new KeptMembers(own, below) { Discriminator = declared.Discriminator is { } name ? (name, stored[name]?.ToString()) : null };
@@ -299,6 +297,8 @@ internal sealed class JsonWalk(JsonOrigin origin, string[]? unused)
         internal MemberShape? Member { get; init; }
 
         internal JsonShape? Owner { get; init; }
+
+        internal bool IsInField { get; init; }
 
         /// <summary>The path without keys and indexes, as a request lists it.</summary>
         internal string Members { get; init; } = "";

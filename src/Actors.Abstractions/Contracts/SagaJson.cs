@@ -90,11 +90,19 @@ internal sealed class SagaJson
     internal string Normalize(string json)
     {
         var value = ActorsJson.Read(json, _type, Sent);
+        var stored = Rewrite(json, value, ActorsJson.Options);
 
         // No step can read a type with a loss, so its values do not matter.
-        if (Loss is null) Reader.RequireExact(json, _type, value);
-        return Rewrite(json, value, ActorsJson.Options);
+        if (Loss is not null) return stored;
+        Reader.RequireExactRequest(json, _type, value);
+
+        // Such a text keeps the caller's own values, which a step must be able to read.
+        if (_needsComparison) RequireExact(stored, value);
+        return stored;
     }
+
+    /// <inheritdoc cref="StoredJson.RequireExact"/>
+    internal void RequireExact(string json, object value) => Reader.RequireExact(json, _type, value);
 
     /// <summary>Marks the secrets in the result of an operator. The text stays as it is if it has none, or does not fit the type.</summary>
     internal string MarkSecrets(string json)

@@ -77,7 +77,8 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
         var mayFit = !shape.NeedsWalk && !shape.DifferedLast;
         if (mayFit && ReadExactly(json, type) is { } fitting)
         {
-            var mayLose = JsonWalk.IsExact(origin) && shape.MayChangeByWriting;
+            if (origin == JsonOrigin.Stored) RequireExact(json, type, fitting);
+            var mayLose = origin is JsonOrigin.State or JsonOrigin.Work && shape.MayChangeByWriting;
             var isSafe = !mayLose || WritesBack(fitting, type, json);
             if (isSafe) return new StoredValue(fitting, json, Kept: null);
         }
@@ -94,22 +95,30 @@ internal sealed class StoredJson(JsonSerializerOptions lenient)
     /// <summary>Checks that a request which was written from a type has lost nothing by being read as this value.</summary>
     /// <remarks>Other callers do not know the type, and get the nearest number that it holds.</remarks>
     /// <exception cref="InexactRequestException">A number was rounded, or items or a member were dropped.</exception>
-    internal void RequireExact(string json, Type type, object value)
+    internal void RequireExactRequest(string json, Type type, object value)
     {
-        var shape = JsonShape.Of(type, lenient.IncludeFields);
-        if (!shape.MayChangeByWriting) return;
+        if (!JsonShape.Of(type, lenient.IncludeFields).MayChangeByWriting) return;
 
         var (values, unused) = RequestJson.Split(json);
-        if (unused is null || Rewriting.TryWrite(value, type, _whole) == values) return;
-        if (!TryParse(values, out var tree)) return;
+        if (unused is null) return;
         try
         {
-            new JsonWalk(JsonOrigin.TypedRequest, unused).Run(tree, shape);
+            RequireExact(values, type, value, unused);
         }
         catch (JsonException loss)
         {
-            throw new InexactRequestException($"The sender has another form of {shape.Name} than this build. {loss.Message}", loss.Path);
+            var message = $"The sender has another form of {JsonShape.Of(type).Name} than this build. {loss.Message}";
+            throw new InexactRequestException(message, loss.Path);
         }
+    }
+
+    /// <summary>Checks that reading a text as this value has rounded no number, and dropped no item.</summary>
+    /// <exception cref="JsonException">It has.</exception>
+    internal void RequireExact(string json, Type type, object value, string[]? unused = null)
+    {
+        var shape = JsonShape.Of(type, lenient.IncludeFields);
+        if (!shape.MayChangeByWriting || WritesBack(value, type, json)) return;
+        if (TryParse(json, out var tree)) new JsonWalk(JsonOrigin.Accepted, unused).Run(tree, shape);
     }
 
     private static object ReadCurrent(string json, Type type, JsonSerializerOptions options)

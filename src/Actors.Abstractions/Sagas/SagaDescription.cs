@@ -173,6 +173,10 @@ public sealed record SagaDescription
     [Id(100)]
     internal KeyDescription? JobKey { get; init; }
 
+    /// <summary>The steps whose results are responses of services; null if the silo lacks the saga's definition.</summary>
+    [Id(110)]
+    internal ImmutableArray<string>? Responses { get; init; }
+
     /// <summary>The locks that the saga holds or waits for.</summary>
     [Id(52)]
     public ImmutableArray<SagaLock> Locks { get; init; } = [];

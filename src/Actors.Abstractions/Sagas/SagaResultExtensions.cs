@@ -19,7 +19,10 @@ public static class SagaResultExtensions
         try
         {
             // It can be a service's response, or the reply of another build.
-            return (TResult)SagaJson.Of(typeof(TResult)).Read(SecretJson.Reveal(json), JsonOrigin.Description);
+            var (reader, text) = (SagaJson.Of(typeof(TResult)), SecretJson.Reveal(json));
+            var result = reader.Read(text, JsonOrigin.Description);
+            if (saga.Responses?.Contains(step.Name) is false) reader.RequireExact(text, result);
+            return (TResult)result;
         }
         catch (JsonException exception)
         {

@@ -74,6 +74,30 @@ public sealed class ExactRequestTests
     }
 
     [Fact]
+    public void A_signal_with_a_field_does_not_lose_a_member_that_has_become_computed()
+    {
+        var signal = SagaJson.WriteSignal(new PricedWithField { Count = 2, Total = 7 });
+
+        Assert.ThrowsAny<JsonException>(() => SagaJson.Of(typeof(TotalledWithField)).Normalize(signal));
+    }
+
+    [Fact]
+    public void A_member_below_a_field_may_vary()
+    {
+        var signal = SagaJson.WriteSignal((new Varying("ada"), 1));
+
+        Assert.Contains("ada", SagaJson.Of(typeof((Varying, int))).Normalize(signal), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_signal_that_no_step_could_read_is_refused()
+        => Assert.ThrowsAny<JsonException>(() => SagaJson.Of(typeof(Filled)).Normalize("""{"items":["a","a"]}"""));
+
+    [Fact]
+    public void A_reply_with_a_number_may_ignore_an_unknown_derived_type()
+        => Assert.Equal(1.5m, StoredJson.Default.Read<Holder>("""{"amount":1.5,"kind":{"$type":"newer"}}""").Amount);
+
+    [Fact]
     public void The_response_of_a_service_gets_the_nearest_number()
         => Assert.Equal(new Narrow(1234567.9f), ReadResult<Narrow>(new Wide(1234567.891), JsonOrigin.Response));
 
@@ -150,6 +174,33 @@ public sealed class ExactRequestTests
     {
         public int Total => 2 * Count;
     }
+
+    internal sealed class PricedWithField
+    {
+        public int Count;
+
+        public int Total { get; init; }
+    }
+
+    internal sealed class TotalledWithField
+    {
+        public int Count = 1;
+
+        public int Total => 2 * Count;
+    }
+
+    internal sealed class Filled
+    {
+        [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+        public HashSet<string> Items { get; } = [];
+    }
+
+    internal sealed record Holder(decimal Amount, Kind Kind);
+
+    [JsonPolymorphic(IgnoreUnrecognizedTypeDiscriminators = true), JsonDerivedType(typeof(OlderKind), "older")]
+    internal record Kind;
+
+    internal sealed record OlderKind : Kind;
 
     internal sealed record Varying(string To)
     {

@@ -5,6 +5,7 @@ using Actors.Records;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Testing;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Contracts;
@@ -152,6 +153,18 @@ public sealed class TwoBuildTests : IAsyncLifetime
 
         Assert.Equal("""{"count":2}""", first.Schedule.Target.Body);
         Assert.Equal(first.Version, second.Version);
+    }
+
+    [Fact]
+    public async Task A_caller_gets_no_rounded_result_of_a_saga()
+    {
+        await DeployAsync(Newer);
+        var saga = await Client.Sagas.StartAsync<WithPacks.Deliver>("a", new WithPacks.Delivery(500_000_001), cancellationToken: Cancel);
+
+        var done = await saga.WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        Assert.Equal(1_000_000_002, done.ResultOf(new StepResult<double>("stock")));
+        Assert.Throws<InvalidOperationException>(() => done.ResultOf(new StepResult<float>("stock")));
     }
 
     private static void Older(ActorsBuilder actors) => actors.AddEntity<WithoutPacks.Shelf>().AddJob<WithoutPacks.Mailer>();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using Actors.Feed;
 using Actors.Streams;
 using Microsoft.Extensions.Logging.Testing;
@@ -48,6 +49,16 @@ public sealed class EventReaderTests
         Assert.Empty(batch.GetEvents<Visit>());
     }
 
+    [Fact]
+    public void A_grains_own_copy_of_a_type_rounds_no_number()
+    {
+        Assert.Equal(new Ours.Quoted(2.5f), ReadCopy("""{"price":2.5}"""));
+        Assert.ThrowsAny<JsonException>(() => ReadCopy("""{"price":1234567.891}"""));
+
+        object? ReadCopy(string data) => new EventReader(EventOf("quoted") with { Data = data }, typeof(Ours.Quoted), _log)
+            .ReadTyped(typeof(Theirs.Quoted).AssemblyQualifiedName);
+    }
+
     private static FeedEvent EventOf(string type) => new()
     {
         Cursor = "",
@@ -64,6 +75,16 @@ public sealed class EventReaderTests
         => new EventReader(EventOf(type) with { OtherTypes = otherTypes }, typeof(T), _log).ReadUntyped();
 
     private interface IGreeting;
+
+    private static class Ours
+    {
+        internal sealed record Quoted(float Price);
+    }
+
+    private static class Theirs
+    {
+        internal sealed record Quoted(double Price);
+    }
 
     [WasNamed("Welcomed")]
     private sealed record Greeted(string Url) : IGreeting;

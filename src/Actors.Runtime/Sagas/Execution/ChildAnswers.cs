@@ -41,7 +41,7 @@ internal static class ChildAnswers
     private static CommandReply ResultOf(string child, SagaState saga, SagaPlan? plan, ChildRequest request)
     {
         var isUnchanged = ChildEffects.IsUnchanged(saga, plan);
-        var responses = plan?.Steps.Where(step => step.Do == SagaCommand.HttpKind).Select(step => step.Name).ToList();
+        var responses = plan is null ? [] : SagaDescriptions.ResponsesOf(plan).ToList();
         if (request.ReadsTypes && responses is [_, ..])
         {
             var list = new SagaResult(ChildResult.ResponsesMember, new JsonText(ActorsJson.Write(responses)));

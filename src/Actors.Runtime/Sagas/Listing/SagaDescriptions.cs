@@ -27,6 +27,7 @@ internal static class SagaDescriptions
         DefinitionVersion = state.DefinitionVersion,
         Input = RequestJson.WithoutList(state.Input.Text),
         Result = state.Status == SagaStatus.Compensated || (state.Results.IsEmpty && state.Loops is null) ? null : Results(state),
+        Responses = plan is null ? null : [.. ResponsesOf(plan)],
         Error = ErrorOf(state, now),
         Cause = ShowsCause(state) ? null : state.Cause,
         StartedAt = state.StartedAt,
@@ -68,6 +69,10 @@ internal static class SagaDescriptions
         if (saga.Error is not { } own || own.Code == missing.Code) return saga with { Error = error };
         return saga with { Error = own with { Detail = $"{own.Detail} {missing.Detail}" } };
     }
+
+    /// <summary>The steps whose results are responses of services, and so were not written from a type.</summary>
+    internal static IEnumerable<string> ResponsesOf(SagaPlan plan)
+        => plan.Steps.Where(step => step.Do == SagaCommand.HttpKind).Select(step => step.Name);
 
     internal static IEnumerable<SagaDescription> Sort(IEnumerable<SagaDescription> sagas, SagaOrder order) => order switch
     {
