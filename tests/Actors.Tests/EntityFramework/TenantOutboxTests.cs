@@ -180,6 +180,21 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_save_that_is_the_first_to_notice_the_move_of_another_tenant_succeeds()
+    {
+        await _app.AddAsync("a moving one");
+        _app.Catalog["staying"] = _app.Catalog["a moving one"];
+        var instance = _app.NewInstance();
+        await TenantApp.ShardsOf(instance).RefreshAsync(Cancel);
+        await _app.AddAsync("a moving one");
+
+        await SendAsync(instance, "staying", "a");
+
+        await instance.StartAsync(Cancel);
+        await _app.AdvanceUntilAsync(async () => (await silo.EntriesAsync(_journal)).Length == 1);
+    }
+
+    [Fact]
     public async Task An_operator_finds_and_drops_the_failed_message_of_a_tenant()
     {
         await Task.WhenAll(_app.AddAsync("idle"), _app.AddAsync("failing"));

@@ -94,12 +94,14 @@ internal sealed class TenantDatabase(
 
     protected override async Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
     {
+        // Read first, because a tenant that has moved is removed before its failure arrives here.
+        var hasOtherTenants = Tenants.Count > 1;
         var isUsed = false;
         try
         {
             return await EnterAsync(NoteUseAsync, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception) when (!isUsed && Tenants.Count > 1 && !cancellationToken.IsCancellationRequested)
+        catch (Exception) when (!isUsed && hasOtherTenants && !cancellationToken.IsCancellationRequested)
         {
             // Another tenant's save can be waiting for this. A fault that is not the first tenant's own is thrown again.
             return await EnterAsync(use, cancellationToken).ConfigureAwait(false);
