@@ -142,13 +142,14 @@ public sealed class ShutdownTests : IAsyncDisposable
     [Fact]
     public async Task A_request_waits_through_the_stop_for_a_job_that_runs_but_not_for_one_that_cannot_begin()
     {
-        await StartAsync(WorkTime.Ample);
+        await StartAsync(WorkTime.Ample, services => services.AddHostedService<WebServer>());
         var jobs = ClientOfNode(_host.Services.GetRequiredService<GrainCalls>()).Jobs;
         await EnqueueAsync("first");
         var first = await _chores.UntilBegunAsync("first");
         await EnqueueAsync("second");
         _chores.Hurry("second");
         var (running, queued) = (jobs.Get<Chore>("first").WaitAsync(Cancel), jobs.Get<Chore>("second").WaitAsync(Cancel));
+        WebServer.Of(_host).Request = running;
 
         var restart = await BeginRestartAsync();
         var ended = await Assert.ThrowsAsync<OperationCanceledException>(() => queued.WaitAsync(TimeSpan.FromSeconds(10), Cancel));
@@ -303,6 +304,18 @@ public sealed class ShutdownTests : IAsyncDisposable
     }
 
     public sealed record Watch;
+
+    /// <summary>Holds the stop until its request has ended. Otherwise the node can be gone before the reply arrives.</summary>
+    private sealed class WebServer : IHostedService
+    {
+        internal Task Request { get; set; } = Task.CompletedTask;
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.WhenAny(Request).WaitAsync(cancellationToken);
+
+        internal static WebServer Of(ActorsTestHost host) => host.Services.GetServices<IHostedService>().OfType<WebServer>().Single();
+    }
 
     /// <summary>Waits for the job "awaited".</summary>
     internal sealed class Watcher(GrainCalls calls, Chores chores, Worker worker) : IJob<Watch>
