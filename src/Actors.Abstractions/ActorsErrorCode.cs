@@ -225,4 +225,7 @@ public enum ActorsErrorCode
 
     /// <summary>The key has too few permits of a rate limit. The fact "retryAfterSeconds" says when it has them.</summary>
     RateLimited = 125,
+
+    /// <summary>The record belongs to another tenant, or a call with a tenant has asked for something that covers all tenants.</summary>
+    OtherTenant = 130,
 }

@@ -88,7 +88,11 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
 
     /// <summary>Returns how many locks, roles and sagas there are in which state, and what needs attention.</summary>
     public Task<ClusterOverview> GetOverviewAsync(CancellationToken cancellationToken = default)
-        => _calls.ReadAsync(attempt => _calls.Grain<IOverviewGrain>(GrainTypes.Overview, "0").DescribeAsync(attempt), cancellationToken);
+    {
+        AllTenants.Require("The overview");
+        return _calls.ReadAsync(
+            attempt => _calls.Grain<IOverviewGrain>(GrainTypes.Overview, "0").DescribeAsync(attempt), cancellationToken);
+    }
 
     /// <summary>
     /// Ends the client's session, which releases its locks at once, after notifying their handles. The host does this when it stops.

@@ -86,6 +86,7 @@ internal static class Problems
         [ActorsErrorCode.StateUnreadable] = new(409, "The stored state does not fit its type.", Retryable: true),
         [ActorsErrorCode.Purged] = new(410, "The request was carried out earlier, and its outcome was purged."),
         [ActorsErrorCode.SagaNotEnded] = new(409, "The saga has not ended."),
+        [ActorsErrorCode.OtherTenant] = new(409, "The record belongs to another tenant."),
         [ActorsErrorCode.StoreChangeRefused] = new(409, "The databases of the store cannot be changed now."),
     }.ToFrozenDictionary();
 

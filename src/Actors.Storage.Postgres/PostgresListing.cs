@@ -27,6 +27,8 @@ internal sealed class PostgresListing
         }
 
         _where.Match(query, _key);
+        if (query.Viewer is { } viewer) _where.And(OwnerTags.InPostgres(_where.Argument(viewer)));
+
         // The partial indexes omit rows without a status or tags, and are only used if the query does too.
         if (query.Status is { Length: > 0 }) _where.And("r.status <> ''");
     }

@@ -16,6 +16,7 @@ internal sealed class SqliteListing
         _from = query.Tag is null ? "record r" : "record_tag t cross join record r on r.kind = t.kind and r.key = t.key";
         if (query.Tag is { } tag) _where.And($"t.tag = {_where.Argument(tag)}");
         _where.Match(query, _key);
+        if (query.Viewer is { } viewer) _where.And(OwnerTags.InSqlite(_where.Argument(viewer)));
     }
 
     internal static IReadOnlyList<StoredRecord> List(SqliteSession session, RecordQuery query)

@@ -19,6 +19,9 @@ internal sealed record RecordQuery
 
     public string? Tag { get; init; }
 
+    /// <summary>The tag of a tenant. Records that have only other tenants' tags are left out. Null: none is left out.</summary>
+    internal string? Viewer { get; init; }
+
     /// <summary>Returns only records after this one; null starts at the first.</summary>
     public RecordKey? After { get; init; }
 

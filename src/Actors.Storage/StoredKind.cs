@@ -6,7 +6,7 @@ internal sealed record StoredKind(string Name)
     // A kind with the defaults needs no row. Stored rows, indexes and triggers depend on these, so a change needs a migration.
     private static readonly StoredKind[] Table =
     [
-        new("entity/") { MarksReceipts = true, ExtraTag = "actors:timer-failed", WakesEarly = true },
+        new("entity/") { MarksReceipts = true, ExtraTag = "actors:timer-failed", OwnerTag = "tenant:", WakesEarly = true },
         new("lock") { IsEncrypted = false, MovesApart = true },
         new("saga/") { MarksReceipts = true, RequestPrefix = "saga", HasSortKey = true, UnlistedTag = "version:" },
     ];
@@ -21,6 +21,8 @@ internal sealed record StoredKind(string Name)
     internal static StoredKind PartlyListed { get; } = Table.Single(kind => kind.UnlistedTag is not null);
 
     internal static StoredKind Early { get; } = Table.Single(kind => kind.WakesEarly);
+
+    internal static StoredKind Owned { get; } = Table.Single(kind => kind.OwnerTag is not null);
 
     internal static StoredKind Sender { get; } = Table.Single(kind => kind.RequestPrefix is not null);
 
@@ -38,6 +40,9 @@ internal sealed record StoredKind(string Name)
 
     /// <summary>A tag that does not count against the limit of a user's tags.</summary>
     internal string? ExtraTag { get; init; }
+
+    /// <summary>How the tags begin by which <see cref="RecordQuery.Viewer"/> filters. One of them does not count against the limit.</summary>
+    internal string? OwnerTag { get; init; }
 
     /// <summary>Whether its receipts have the <see cref="ReceiptMarks"/> by which a purge finds them.</summary>
     internal bool MarksReceipts { get; init; }

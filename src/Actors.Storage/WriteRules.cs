@@ -36,8 +36,7 @@ internal static class WriteRules
     private static string? ValidateFacets(RecordWrite write)
     {
         if (write.Due.After > FarthestMax) return $"it is due in {write.Due.After}, but the maximum is {FarthestMax.TotalDays} days";
-        var extra = StoredKind.Of(write.Key.Kind).ExtraTag;
-        if (write.Tags.Length > TagsMax && write.Tags.Count(tag => !EntryTags.IsEntry(tag) && tag != extra) > TagsMax)
+        if (write.Tags.Length > TagsMax && CountTagsOfUser(write) > TagsMax)
         {
             return $"it has {write.Tags.Length} tags, but the maximum is {TagsMax}";
         }
@@ -45,6 +44,13 @@ internal static class WriteRules
         var wrong = ValidateFacet(write.Status, "status");
         foreach (var tag in write.Tags) wrong ??= ValidateFacet(tag, "tag", EntryTags.IsEntry(tag) ? EntryTags.LengthMax : FacetLengthMax);
         return wrong;
+    }
+
+    private static int CountTagsOfUser(RecordWrite write)
+    {
+        var kind = StoredKind.Of(write.Key.Kind);
+        var hasOwner = kind.OwnerTag is not null && write.Tags.Any(OwnerTags.IsOwner);
+        return write.Tags.Count(tag => !EntryTags.IsEntry(tag) && tag != kind.ExtraTag) - (hasOwner ? 1 : 0);
     }
 
     private static string? ValidateReceipts(RecordWrite write)

@@ -47,6 +47,8 @@ internal sealed class StreamPublisher(
     /// <summary>The subscription exists before the first event is published, so that a crash of this silo cannot lose it.</summary>
     private async Task OpenAsync()
     {
+        // The first publisher can have a tenant, but a subscription serves all.
+        ActorsContext.Empty.Enter();
         foreach (var (settings, _, opener) in subscriptions)
         {
             if (await actors.Subscriptions.DescribeAsync(settings.Name).ConfigureAwait(false) is not null) continue;

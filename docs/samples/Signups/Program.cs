@@ -8,7 +8,7 @@ builder.Services.AddHttpClient<Mailer>(http => http.BaseAddress = new Uri(builde
 builder.AddActorsServer(actors =>
 {
     actors.AddJob<SendMail, Letter>(job => job.RateLimit("mail", perSecond: 10));
-    actors.AddJob<Import, ContactCard>(job => job.Hold(x => $"import-{x.Context["tenant"]}", permits: 2));
+    actors.AddJob<Import, ContactCard>(job => job.Hold(x => $"import-{x.Context.Tenant}", permits: 2));
 });
 builder.Services.AddActorsOutbox<AppDb>();
 builder.Services.AddScoped<Tenant>();
@@ -27,7 +27,7 @@ app.Use((http, next) =>
 app.Use(async (http, next) =>
 {
     var tenant = http.RequestServices.GetRequiredService<Tenant>();
-    using (ActorsContext.Set("tenant", tenant.Id)) await next(http);
+    using (ActorsContext.SetTenant(tenant.Id)) await next(http);
 });
 
 app.MapPost("/{tenant}/users", async (User user, AppDb db) =>

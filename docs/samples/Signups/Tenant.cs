@@ -12,7 +12,7 @@ public sealed class TenantFilter(Tenant tenant) : IActorsFilter
 {
     public Task InvokeAsync(ActorsCall call, Func<Task> proceed)
     {
-        tenant.Id = call.Context["tenant"];
+        tenant.Id = call.Context.Tenant;
         return proceed();
     }
 }

@@ -57,6 +57,7 @@ internal static class DurableCommand
             RetriedCodes = retriedCodes,
             IgnoresBody = true,
             KnowsHandlerFailures = true,
+            HasUniqueId = true,
         };
 
     /// <summary>The call of a handler's send. An operator can retry it after any refusal.</summary>
@@ -73,6 +74,7 @@ internal static class DurableCommand
         ReceiptRetention = SendRetention,
         RetriedCodes = AllCodes,
         KnowsHandlerFailures = true,
+        HasUniqueId = true,
         IsStored = true,
     };
 
@@ -89,6 +91,7 @@ internal static class DurableCommand
         ReceiptRetention = SendRetention,
         RetriedCodes = AllCodes,
         KnowsHandlerFailures = true,
+        HasUniqueId = true,
         IsStored = true,
         SentAt = savedAt,
     };
@@ -105,6 +108,7 @@ internal static class DurableCommand
         ReceiptRetention = RunRetention,
         RetriedCodes = RunRetriedCodes,
         KnowsHandlerFailures = true,
+        HasUniqueId = true,
         IsStored = true,
     };
 
@@ -126,6 +130,7 @@ internal static class DurableCommand
             RetriedCodes = AllCodes,
             IgnoresBody = true,
             KnowsHandlerFailures = true,
+            HasUniqueId = true,
             IsStored = isStored,
         };
 

@@ -130,6 +130,10 @@ public sealed record CommandCall
     [Id(19)]
     internal Refusal? HandledRefusal { get; init; }
 
+    /// <summary>Whether Actors has made the request id, so that no other tenant can have the same.</summary>
+    [Id(20)]
+    internal bool HasUniqueId { get; init; }
+
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)
     {

@@ -4,6 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Actors.Upgrades;
 
 namespace Actors;
 
@@ -14,7 +15,7 @@ namespace Actors;
 /// </summary>
 /// <example>
 /// <code>
-/// using (ActorsContext.Set("tenant", tenant.Id)) await next(http);
+/// using (ActorsContext.SetTenant(tenant.Id)) await next(http);
 /// </code>
 /// </example>
 [JsonConverter(typeof(Converter)), GenerateSerializer, Immutable, Alias("Actors.ActorsContext")]
@@ -30,6 +31,10 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     // A plain text, because every build in the cluster must be able to read it.
     private const string RequestKey = "actors-context";
 
+    // A command asks for its context several times, and mostly on one thread.
+    [ThreadStatic]
+    private static (string Json, ActorsContext Context) _lastRead;
+
     [Id(0)]
     private readonly ImmutableSortedDictionary<string, string> _values;
 
@@ -39,14 +44,24 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     public static ActorsContext Empty { get; } = new(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
 
     /// <summary>The context of the running code. It flows into async calls and into calls of grains.</summary>
-    public static ActorsContext Current => RequestContext.Get(RequestKey) is string json ? Parse(json) : Empty;
+    public static ActorsContext Current => RequestContext.Get(RequestKey) is string json ? Read(json) : Empty;
 
     /// <inheritdoc/>
     public int Count => _values.Count;
 
-    /// <summary>The values that name a tenant: those with "tenant" in their name.</summary>
-    internal IEnumerable<KeyValuePair<string, string>> Tenant
-        => this.Where(value => value.Key.Contains("tenant", StringComparison.OrdinalIgnoreCase));
+    /// <summary>The tenant that <see cref="SetTenant"/> has declared, or null. It owns the records that are created in this context.</summary>
+    public string? Tenant
+    {
+        get
+        {
+            if (_values.IsEmpty) return null;
+            var tenant = _values.GetValueOrDefault(Tenants.Name) ?? LegacyTenants.Find(this);
+            return tenant is not null && Tenants.IsValid(tenant) ? tenant : null;
+        }
+    }
+
+    /// <summary>Whether a value is the tenant, or describes it.</summary>
+    internal bool MentionsTenant => Keys.Any(Tenants.IsMentionedIn);
 
     /// <inheritdoc/>
     public IEnumerable<string> Keys => _values.Keys;
@@ -55,17 +70,44 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     public IEnumerable<string> Values => _values.Values;
 
     /// <summary>The tags of the jobs, sagas and schedules that have this context, such as "tenant:acme".</summary>
-    internal IEnumerable<string> Tags => _values.Select(entry => $"{entry.Key}:{entry.Value}").Where(Names.IsTag);
+    internal IEnumerable<string> Tags
+    {
+        get
+        {
+            var tags = _values.Select(entry => $"{entry.Key}:{entry.Value}").Where(Names.IsTag);
+            return Tenant is { } tenant ? tags.Union([Tenants.TagOf(tenant)]) : tags;
+        }
+    }
 
     /// <summary>Returns a value.</summary>
     /// <exception cref="KeyNotFoundException">The context has no such value.</exception>
     public string this[string key] => _values.TryGetValue(key, out var value) ? value : throw Missing(key);
 
+    /// <summary>Declares the tenant of <see cref="Current"/>, until the result is disposed or the calling async method ends.</summary>
+    /// <remarks>The tenant is the value with the name "tenant". Calls then cannot reach the records of other tenants.</remarks>
+    /// <param name="tenant">1 to 93 characters without '/', or null for no tenant. Case matters.</param>
+    /// <exception cref="ArgumentException">The id is invalid, or the context would have more than 8 values or 1,024 bytes.</exception>
+    public static IDisposable SetTenant(string? tenant) => Set(Tenants.Name, tenant);
+
     /// <summary>Sets a value in <see cref="Current"/>, until the result is disposed or the calling async method ends.</summary>
     /// <param name="name">1 to 64 letters, digits, '-', '_' and '.'. Case matters.</param>
     /// <param name="value">The value, or null to remove it. It is stored and logged, so it must not be a secret.</param>
-    /// <exception cref="ArgumentException">The name is invalid, or the context would have more than 8 values or 1,024 bytes.</exception>
-    public static IDisposable Set(string name, string? value) => Current.With(name, value).EnterScope();
+    /// <exception cref="ArgumentException">
+    /// The name is invalid, or it contains "tenant" before <see cref="SetTenant"/> was called. Or the context would have more than 8 values
+    /// or 1,024 bytes.
+    /// </exception>
+    public static IDisposable Set(string name, string? value)
+    {
+        var current = Current;
+        if (name == Tenants.Name) return current.WithTenant(value).EnterScope();
+
+        var next = current.With(name, value);
+        var looksLikeTenant = value is not null && Tenants.IsMentionedIn(name);
+        if (!looksLikeTenant || current.ContainsKey(Tenants.Name)) return next.EnterScope();
+        throw new ArgumentException(
+            $"'{name}' looks like a tenant, but the context has none, so tenants would share their records. If it is the tenant, call "
+            + "ActorsContext.SetTenant instead. If it describes the tenant, call SetTenant first. Otherwise use a name without 'tenant'.");
+    }
 
     /// <summary>Empties <see cref="Current"/>, until the result is disposed or the calling async method ends.</summary>
     /// <remarks>
@@ -128,6 +170,23 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
         throw new ArgumentException(
             $"With '{name}', the context would have {values.Count} values and {bytes} bytes. Use at most {ValuesMax} values and "
             + $"{BytesMax} bytes. Put only ids into the context, and look up the rest.");
+    }
+
+    /// <summary>Returns the context with another tenant. Without one, it also lacks the values that describe the tenant.</summary>
+    /// <exception cref="ArgumentException">The tenant is invalid, or the context would be too large.</exception>
+    internal ActorsContext WithTenant(string? tenant)
+    {
+        if (tenant is null) return new ActorsContext(_values.RemoveRange(Keys.Where(Tenants.IsMentionedIn)));
+        if (Tenants.IsValid(tenant)) return With(Tenants.Name, tenant);
+        throw new ArgumentException(
+            $"Invalid tenant. Use 1 to {Names.TagLengthMax - Tenants.TagPrefix.Length} characters without '/' and control characters, "
+            + "or null for no tenant.");
+    }
+
+    private static ActorsContext Read(string json)
+    {
+        if (json != _lastRead.Json) _lastRead = (json, Parse(json));
+        return _lastRead.Context;
     }
 
     private static void Store(object? json)

@@ -16,7 +16,7 @@ internal static class FilteredCalls
 
     /// <summary>Returns why the services of this process cannot serve a call with the current context, or null.</summary>
     internal static string? ExplainMissingFilter(IServiceProvider services)
-        => ActorsContext.Current.Tenant.Any() && !services.GetServices<IActorsFilter>().Any() ? NoFilter : null;
+        => ActorsContext.Current.MentionsTenant && !services.GetServices<IActorsFilter>().Any() ? NoFilter : null;
 
     /// <summary>Makes the call's context current, and runs the filters around the code.</summary>
     /// <param name="services">The services of this call.</param>

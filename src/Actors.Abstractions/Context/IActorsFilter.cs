@@ -15,7 +15,7 @@ namespace Actors;
 /// {
 ///     public Task InvokeAsync(ActorsCall call, Func&lt;Task&gt; proceed)
 ///     {
-///         tenant.Id = call.Context["tenant"];
+///         tenant.Id = call.Context.Tenant;
 ///         return proceed();
 ///     }
 /// }

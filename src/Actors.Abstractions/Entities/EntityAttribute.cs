@@ -20,6 +20,12 @@ public sealed class EntityAttribute(string type) : TargetAttribute(KindOf(type))
     /// <summary>Whether each change restarts the time to live. Reading does not. Default: false.</summary>
     public bool Sliding { get; init; }
 
+    /// <summary>
+    /// Whether all tenants use the same entities. Default: false, an entity belongs to the tenant that has created it, and other tenants
+    /// are refused.
+    /// </summary>
+    public bool Shared { get; init; }
+
     /// <summary>The prefix of the kinds of all entities.</summary>
     public const string KindPrefix = "entity/";
 

@@ -9,6 +9,10 @@ internal interface IKeyedJobGrain : IGrainWithStringKey
     /// <summary>Makes sure that a run of the job begins after this call. Returns when that is durable.</summary>
     [Alias("EnqueueByKey")]
     Task<KeyedJobReply> EnqueueAsync(EnqueueByKey request, CancellationToken cancellationToken);
+
+    /// <summary>Describes the job that has this id, or the caller's tenant's job with this key. The reply has its stored id.</summary>
+    [Alias("FindJob")]
+    Task<SagaReply> FindAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>An enqueue under a key.</summary>

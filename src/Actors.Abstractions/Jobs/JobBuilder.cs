@@ -130,7 +130,7 @@ public sealed class JobBuilder<TInput>
     {
         var context = new JobContext
         {
-            Id = saga.Id,
+            Id = ScopedKeys.KeyOf(saga.Id),
             IdempotencyKey = JobKeys.Of(saga.Invocation.IdempotencyKey, saga.Data.EditedInput),
             Attempt = saga.Data.Attempt,
             DueAt = saga.DueAt,

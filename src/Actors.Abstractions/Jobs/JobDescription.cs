@@ -93,12 +93,17 @@ public sealed record JobDescription
     [Id(14)]
     internal long Version { get; init; }
 
+    /// <summary>The id of the job's saga. That of a tenant's key also names the tenant.</summary>
+    [Id(42)]
+    internal string StoredId { get; init; } = "";
+
     /// <summary>Returns null if the saga is no job.</summary>
     internal static JobDescription? Of(SagaDescription saga) => saga.JobStatus is not { } status ? null : new JobDescription
     {
         Name = saga.Definition,
-        Id = saga.Id,
-        Key = saga.JobKey is null ? null : saga.Id,
+        Id = Tenants.Current is null ? saga.Id : ScopedKeys.KeyOf(saga.Id),
+        StoredId = saga.Id,
+        Key = saga.JobKey is null ? null : ScopedKeys.KeyOf(saga.Id),
         NextRunAt = saga.JobKey?.NextRunAt,
         Status = status,
         Input = saga.Input,

@@ -52,6 +52,7 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
         var refusal = Names.ValidateType("job name", name)
             ?? ValidateKey(options)
             ?? Names.Validate(options.Key is null ? "job id" : "job key", request.Id)
+            ?? ScopedKeys.Validate(request.Id)
             ?? SagaRules.ValidateTags(request.Tags)
             ?? ValidateSize(input)
             ?? ValidateTime(options, now);

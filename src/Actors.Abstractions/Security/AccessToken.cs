@@ -8,7 +8,7 @@ namespace Actors.Security;
 /// A built-in entity: a token of the HTTP API. Only the digest of its secret is stored. It expires with the token, and deleting it revokes the token.
 /// The HTTP API reaches it through /v1/tokens only, where nobody can grant more than they have.
 /// </summary>
-[Entity(TypeName)]
+[Entity(TypeName, Shared = true)]
 public sealed class AccessToken : Entity<AccessTokenState>, IHandle<AccessToken.Create, AccessTokenState>, IHandle<AccessToken.Revoke, AccessTokenRevoked>
 {
     /// <summary>The entity type.</summary>

@@ -8,7 +8,7 @@ namespace Actors.Security;
 /// A built-in entity: the public keys of a service, whose name is the id. With them, other services check the tokens that it signs. The HTTP API reaches it through
 /// /v1/services only.
 /// </summary>
-[Entity(TypeName)]
+[Entity(TypeName, Shared = true)]
 internal sealed class ServiceKeys : Entity<ServiceKeysState>, IHandle<ServiceKeys.Publish, ServiceKey>, IHandle<ServiceKeys.Withdraw, bool>
 {
     /// <summary>The entity type.</summary>

@@ -7,7 +7,7 @@ namespace Actors.Security;
 /// A built-in entity: a token that a service has accepted, so that it is not accepted again. It lives until the token has ended. The database's clock decides
 /// both, so there is no moment between them.
 /// </summary>
-[Entity(TypeName)]
+[Entity(TypeName, Shared = true)]
 internal sealed class UsedToken : Entity<UsedTokenState>, IHandle<UsedToken.Use, bool>
 {
     /// <summary>The entity type.</summary>

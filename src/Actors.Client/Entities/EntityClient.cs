@@ -230,6 +230,7 @@ public sealed class EntityClient
         Fence = options?.Fence,
         KeepsReply = options is { AtMostOnce: false, RequestId: not null },
         KnowsHandlerFailures = true,
+        HasUniqueId = options?.RequestId is null,
     };
 
     /// <summary>An earlier attempt may still arrive. Only a receipt keeps it from contradicting the reply to a repeat.</summary>

@@ -112,8 +112,9 @@ public static class PurgeExtensions
         var (id, request) = (options?.RequestId ?? RequestIds.New(), what with { Reason = options?.Reason });
         if ((PurgeRules.ValidateRequestId(id) ?? PurgeRules.Validate(request)) is { } wrong) throw new ActorsException(wrong);
 
-        // The same id with another target is another purge.
-        var key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{id}\0{ActorsJson.WriteRequest(what)}")), 0, 16);
+        // The same id with another target, or from another tenant, is another purge.
+        var name = $"{id}\0{ActorsJson.WriteRequest(what)}{Tenants.Current}";
+        var key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 16);
         while (true)
         {
             var reply = await calls.InvokeAsync(CallAsync, repeatable: true, cancellationToken, Slice).ConfigureAwait(false);

@@ -13,6 +13,7 @@ public sealed class EventFeed(GrainCalls calls)
     public Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        AllTenants.Require("The feed");
 
         // The grain ends its wait within 5 s anyway. Orleans would give a cancellation to any of the feed's workers, and one that does not
         // have the call looks for it for 3 s, in which its silo cannot stop.

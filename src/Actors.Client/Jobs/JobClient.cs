@@ -37,10 +37,15 @@ public sealed class JobClient
     {
         var (request, refusal) = JobRequest.Read(input, options, _time.GetUtcNow());
         if (refusal is not null) throw new ActorsException(refusal);
-        var isCreated = request.KeyRule is null
-            ? (await EnqueueAsync(request, options?.At, cancellationToken).ConfigureAwait(false)).Created
-            : (await EnqueueByKeyAsync(request, RequestIds.New(), cancellationToken).ConfigureAwait(false)).IsCreated;
-        return new JobHandle(_sagas.Get(request.Name, request.Id)) { IsCreated = isCreated };
+        if (request.KeyRule is null)
+        {
+            var enqueued = await EnqueueAsync(request, options?.At, cancellationToken).ConfigureAwait(false);
+            return new JobHandle(enqueued.Handle.Saga) { IsCreated = enqueued.Created };
+        }
+
+        // The handle stays with this tenant's job, in whichever context it is used.
+        var reply = await EnqueueByKeyAsync(request, RequestIds.New(), cancellationToken).ConfigureAwait(false);
+        return new JobHandle(_sagas.Get(request.Name, reply.Job?.Id ?? request.Id)) { Id = request.Id, IsCreated = reply.IsCreated };
     }
 
     /// <summary>Returns a handle for a job. It does not call the service, and the job need not exist.</summary>

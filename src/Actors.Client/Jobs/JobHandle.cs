@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Actors.Calls;
+using Actors.Records;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
@@ -7,13 +8,13 @@ namespace Actors.Jobs;
 /// <summary>Describes, observes, cancels and retries one job. Get it from <see cref="JobClient"/>.</summary>
 public sealed class JobHandle
 {
-    internal JobHandle(SagaHandle saga) => Saga = saga;
+    internal JobHandle(SagaHandle saga) => (Saga, Id) = (saga, saga.Id);
 
     /// <summary>The job's name.</summary>
     public string Name => Saga.Definition;
 
     /// <summary>The job's id.</summary>
-    public string Id => Saga.Id;
+    public string Id { get; internal init; }
 
     /// <summary>
     /// Whether the <c>EnqueueAsync</c> that has returned this handle has created a job. False if it has found one with its id, or has kept
@@ -28,7 +29,7 @@ public sealed class JobHandle
     /// <see cref="ActorsErrorCode.NotFound"/>: it does not exist. A job from <c>db.Enqueue</c> exists shortly after its commit.
     /// </exception>
     public Task<JobDescription> DescribeAsync(CancellationToken cancellationToken = default)
-        => AsJobAsync(Saga.DescribeAsync(cancellationToken));
+        => AsJobAsync(Saga.DescribeJobAsync(cancellationToken));
 
     /// <summary>Waits until the job has succeeded, has failed or was cancelled. It also waits for a job that does not exist yet.</summary>
     /// <remarks>With a key, it waits until no further run follows.</remarks>
@@ -75,29 +76,33 @@ public sealed class JobHandle
     /// The job has succeeded (<see cref="ActorsErrorCode.SagaNotCancellable"/>), or does not exist.
     /// </exception>
     public Task<JobDescription> CancelAsync(string? reason = null, CancellationToken cancellationToken = default)
-        => ActAsync(() => Saga.CancelAsync(reason, cancellationToken), cancellationToken);
+        => ActAsync(saga => saga.CancelAsync(reason, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Runs a job that has failed, or waits for its time or next attempt, as soon as its limits allow. It gets all its attempts again.
     /// </summary>
     /// <exception cref="ActorsException"><see cref="ActorsErrorCode.SagaActionConflict"/>: the job runs, or has ended.</exception>
     public Task<JobDescription> RetryAsync(string? reason = null, CancellationToken cancellationToken = default)
-        => ActAsync(() => Saga.RetryAsync(reason, cancellationToken), cancellationToken);
+        => ActAsync(saga => saga.RetryAsync(reason, cancellationToken), cancellationToken);
 
     internal JobDescription Describe(SagaDescription saga) => JobDescription.Of(saga) ?? throw new ActorsException(
         new Refusal(ActorsErrorCode.NotFound, $"'{Name}/{Id}' is a saga, and no job."));
 
     /// <summary>Reads the job first, so that a saga with its name and id is left alone.</summary>
-    internal async Task<JobDescription> ActAsync(Func<Task<SagaDescription>> action, CancellationToken cancellationToken)
+    internal async Task<JobDescription> ActAsync(Func<SagaHandle, Task<SagaDescription>> action, CancellationToken cancellationToken)
     {
-        await DescribeAsync(cancellationToken).ConfigureAwait(false);
-        return await AsJobAsync(action()).ConfigureAwait(false);
+        var job = await DescribeAsync(cancellationToken).ConfigureAwait(false);
+        return await AsJobAsync(action(Saga.WithId(job.StoredId))).ConfigureAwait(false);
     }
+
+    internal Observer<SagaDescription> Observe(long? seenVersion) => Saga.ObserveJob(seenVersion);
 
     private async IAsyncEnumerable<JobDescription> ObserveUntilAsync(
         CancellationToken stopping, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var sagas = Saga.ObserveUntilAsync(stopping, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        var sagas = Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), stopping, cancellationToken)
+            .OfType<SagaDescription>()
+            .GetAsyncEnumerator(cancellationToken);
         await using (sagas.ConfigureAwait(false))
         {
             while (await InWordsOfJobsAsync(sagas.MoveNextAsync().AsTask()).ConfigureAwait(false)) yield return Describe(sagas.Current);
@@ -131,8 +136,8 @@ public sealed class JobHandle
     private async Task<Refusal?> FindDeadlockAsync(CancellationToken cancellationToken)
     {
         // Only an observer waits for a job that does not exist yet.
-        await ObserveAsync(cancellationToken).FirstAsync(cancellationToken).ConfigureAwait(false);
-        return (await Saga.AwaitEndOrDeadlockAsync(cancellationToken).ConfigureAwait(false)).Deadlock;
+        var job = await ObserveAsync(cancellationToken).FirstAsync(cancellationToken).ConfigureAwait(false);
+        return (await Saga.WithId(job.StoredId).AwaitEndOrDeadlockAsync(cancellationToken).ConfigureAwait(false)).Deadlock;
     }
 
     private async Task<JobDescription> AsJobAsync(Task<SagaDescription> call)

@@ -34,6 +34,7 @@ internal sealed class JobPauseClient(GrainCalls calls)
     private async Task ChangeAsync(
         string name, string? reason, Func<IJobPauseGrain, CancellationToken, Task<Refusal?>> change, CancellationToken cancellationToken)
     {
+        AllTenants.Require("The pause of jobs");
         if ((Names.ValidateType("job name", name) ?? Validate(reason)) is { } wrong) throw new ActorsException(wrong);
 
         var grain = calls.Grain<IJobPauseGrain>(GrainTypes.JobClass, name);

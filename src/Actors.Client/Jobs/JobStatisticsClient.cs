@@ -9,5 +9,8 @@ internal sealed class JobStatisticsClient(GrainCalls calls)
     private IJobStatisticsGrain Grain => calls.Grain<IJobStatisticsGrain>(JobStatistics.GrainType, JobStatistics.GrainKey);
 
     internal Task<ImmutableArray<JobStatistics>> ListAsync(CancellationToken cancellationToken)
-        => calls.ReadAsync(attempt => Grain.ListAsync(attempt), cancellationToken);
+    {
+        AllTenants.Require("The summary of jobs");
+        return calls.ReadAsync(attempt => Grain.ListAsync(attempt), cancellationToken);
+    }
 }

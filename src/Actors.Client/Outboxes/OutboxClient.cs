@@ -11,11 +11,15 @@ internal sealed class OutboxClient(GrainCalls calls)
 
     /// <summary>It waits for processes that do not answer, so an early repeat would only wait again.</summary>
     internal Task<OutboxDescription[]> ListAsync(CancellationToken cancellationToken)
-        => calls.ReadAsync(attempt => Grain.ListAsync(attempt), cancellationToken, wait: OutboxRules.AnswerTimeout);
+    {
+        AllTenants.Require("An outbox");
+        return calls.ReadAsync(attempt => Grain.ListAsync(attempt), cancellationToken, wait: OutboxRules.AnswerTimeout);
+    }
 
     /// <exception cref="ActorsException">The action was not carried out, or its outcome is unknown.</exception>
     internal async Task ActAsync(ActOnOutbox action, CancellationToken cancellationToken)
     {
+        AllTenants.Require("An outbox");
         if (action.Reason is { Length: > ReasonLengthMax })
         {
             var detail = $"The reason has {action.Reason.Length} characters. Use at most {ReasonLengthMax}.";

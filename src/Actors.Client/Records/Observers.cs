@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Actors.Records;
 
 /// <summary>
-/// The observers of one client. Those of a record share one loop of calls. See README.md in this folder for why none misses a change.
+/// The observers of one client. Those of a record share one loop of calls, if they have the same tenant. See README.md in this folder
+/// for why none misses a change.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
 internal sealed class Observers<T>(TimeProvider time)
@@ -13,7 +14,7 @@ internal sealed class Observers<T>(TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _recoveries = new(RecoveriesMax);
-    private readonly Dictionary<string, Audience> _records = new(StringComparer.Ordinal);
+    private readonly Dictionary<AudienceKey, Audience> _records = [];
 
     /// <summary>The number of records that are observed.</summary>
     internal int Count
@@ -29,10 +30,11 @@ internal sealed class Observers<T>(TimeProvider time)
     /// <param name="seenVersion">The version that the observer has from an earlier stream; null for none.</param>
     internal Observer<T> Join(IObservedRecord<T> record, long? seenVersion)
     {
+        var key = new AudienceKey(record.GetType(), record.Name, Tenants.Current);
         lock (_gate)
         {
-            var isFirst = !_records.TryGetValue(record.Name, out var found);
-            var audience = _records[record.Name] = found ?? new Audience();
+            var isFirst = !_records.TryGetValue(key, out var found);
+            var audience = _records[key] = found ?? new Audience(key);
             var observer = new Observer<T>(record, seenVersion, leaving => Leave(audience, leaving));
             audience.Joining.Add(observer);
             audience.Interrupt();
@@ -60,10 +62,11 @@ internal sealed class Observers<T>(TimeProvider time)
 
     private async Task RunAsync(IObservedRecord<T> record, Audience audience)
     {
+        ActorsContext.Empty.WithTenant(audience.Key.Tenant).Enter();
         var poller = new RecordPoller<T>(record, _recoveries, time);
         try
         {
-            while (Begin(record.Name, audience) is { } round)
+            while (Begin(audience) is { } round)
             {
                 var observation = await poller.NextAsync(round.Reads, round.Interrupted).ConfigureAwait(false);
                 if (observation is not null) Publish(audience, observation);
@@ -76,19 +79,19 @@ internal sealed class Observers<T>(TimeProvider time)
                 foreach (var observer in audience.Following) observer.Fail(failure);
                 audience.Following.Clear();
                 if (audience.Joining.Count > 0) Start(record, audience);
-                else _records.Remove(record.Name);
+                else _records.Remove(audience.Key);
             }
         }
     }
 
     /// <summary>Begins a call, or removes a record without observers and returns null.</summary>
-    private Round? Begin(string name, Audience audience)
+    private Round? Begin(Audience audience)
     {
         lock (_gate)
         {
             if (audience.IsEmpty)
             {
-                _records.Remove(name);
+                _records.Remove(audience.Key);
                 return null;
             }
 
@@ -111,11 +114,15 @@ internal sealed class Observers<T>(TimeProvider time)
 
     private readonly record struct Round(bool Reads, CancellationToken Interrupted);
 
+    private readonly record struct AudienceKey(Type Calls, string Name, string? Tenant);
+
     /// <summary>The observers of one record. Use it with the lock.</summary>
     [SuppressMessage("Design", "CA1001", Justification = "The source has no timer and no wait handle.")]
-    private sealed class Audience
+    private sealed class Audience(AudienceKey key)
     {
         private CancellationTokenSource? _wait;
+
+        internal AudienceKey Key => key;
 
         /// <summary>Those that came after the call in progress began. Its reply can be older than what they have written.</summary>
         internal HashSet<Observer<T>> Joining { get; } = [];

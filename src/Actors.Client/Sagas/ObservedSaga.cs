@@ -27,7 +27,7 @@ internal sealed class ObservedSaga(GrainCalls calls, string definition, string i
 
     public ActorsException ExceptionOf(Refusal refusal) => new(refusal);
 
-    private Observation<SagaDescription> Accept(SagaReply reply) => reply switch
+    internal Observation<SagaDescription> Accept(SagaReply reply) => reply switch
     {
         SagaReply.Done { Saga.IsPurged: true }
             => throw ExceptionOf(new Refusal(ActorsErrorCode.Purged, $"The saga '{Name}' has ended, and was purged. It will not change.")),

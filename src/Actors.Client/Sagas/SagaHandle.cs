@@ -78,11 +78,8 @@ public sealed class SagaHandle
     /// (<see cref="ActorsErrorCode.VersionAhead"/> or <see cref="ActorsErrorCode.NotFound"/>), or the service does not respond.
     /// </exception>
     public IAsyncEnumerable<SagaDescription> ObserveAsync(CancellationToken cancellationToken = default)
-        => ObserveUntilAsync(_calls.Stopping, cancellationToken);
-
-    /// <summary>Returns the saga's states, and throws when <paramref name="stopping"/> is cancelled.</summary>
-    internal IAsyncEnumerable<SagaDescription> ObserveUntilAsync(CancellationToken stopping, CancellationToken cancellationToken)
-        => Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), stopping, cancellationToken).OfType<SagaDescription>();
+        => Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), _calls.Stopping, cancellationToken)
+            .OfType<SagaDescription>();
 
     /// <summary>Sends a signal to the step that waits for it, or will. Returns when the signal is durable. It can be repeated with the same payload.</summary>
     /// <param name="name">The name of the step.</param>
@@ -196,6 +193,19 @@ public sealed class SagaHandle
     }
 
     internal Observer<SagaDescription> Observe(long? seenVersion) => _observers.Join(new ObservedSaga(_calls, Definition, Id), seenVersion);
+
+    internal Observer<SagaDescription> ObserveJob(long? seenVersion) => _observers.Join(new ObservedJob(this), seenVersion);
+
+    /// <inheritdoc cref="IKeyedJobGrain.FindAsync"/>
+    internal Task<SagaReply> FindJobAsync(CancellationToken cancellationToken)
+        => _calls.ReadAsync(attempt => _calls.Grain<IKeyedJobGrain>(SagaKeys.Kind(Definition), Id).FindAsync(attempt), cancellationToken);
+
+    /// <summary>Describes the job that <see cref="FindJobAsync"/> finds.</summary>
+    internal async Task<SagaDescription> DescribeJobAsync(CancellationToken cancellationToken)
+        => Accept(await FindJobAsync(cancellationToken).ConfigureAwait(false)).Saga;
+
+    /// <summary>Returns the handle of another saga with the same definition.</summary>
+    internal SagaHandle WithId(string id) => new(_calls, _time, _observers, Definition, id);
 
     /// <summary>
     /// Sends what gives the saga new work. An operator's action is not held back like this, because it may end an overload.

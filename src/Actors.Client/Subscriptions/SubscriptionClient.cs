@@ -23,8 +23,12 @@ public sealed class SubscriptionClient
     /// <summary>Returns one page of subscriptions, ordered by name.</summary>
     /// <exception cref="ActorsException">The request is invalid, or the service does not respond.</exception>
     public Task<Page<SubscriptionDescription>> ListAsync(ListSubscriptions request, CancellationToken cancellationToken = default)
-        => _calls.ListAsync(
-            attempt => _calls.Grain<ISubscriptionIndexGrain>(GrainTypes.SubscriptionIndex, "0").ListAsync(request, attempt), cancellationToken);
+    {
+        AllTenants.Require("The list of subscriptions");
+        return _calls.ListAsync(
+            attempt => _calls.Grain<ISubscriptionIndexGrain>(GrainTypes.SubscriptionIndex, "0").ListAsync(request, attempt),
+            cancellationToken);
+    }
 
     /// <summary>
     /// Creates a subscription, or replaces its events and its destination. With <see cref="OpenSubscription.To"/>, the silos deliver the events. They
@@ -105,11 +109,13 @@ public sealed class SubscriptionClient
         return reply is SubscriptionReply.Refused refused ? throw new ActorsException(refused.Refusal) : ((SubscriptionReply.Synced)reply).Lane;
     }
 
-    private IPullGrain PullGrain(string name) => SubscriptionRules.ValidateName(name) is { } refusal
+    private static Refusal? Validate(string name) => Tenants.RefuseUseOf("A subscription") ?? SubscriptionRules.ValidateName(name);
+
+    private IPullGrain PullGrain(string name) => Validate(name) is { } refusal
         ? throw new ActorsException(refusal)
         : _calls.Grain<IPullGrain>(GrainTypes.SubscriptionPull, name);
 
-    private ISubscriptionGrain Grain(string name) => SubscriptionRules.ValidateName(name) is { } refusal
+    private ISubscriptionGrain Grain(string name) => Validate(name) is { } refusal
         ? throw new ActorsException(refusal)
         : _calls.Grain<ISubscriptionGrain>(GrainTypes.Subscription, name);
 }

@@ -1,4 +1,6 @@
+using Actors.Feed;
 using Actors.Jobs;
+using Actors.Sagas;
 
 namespace Microsoft.AspNetCore.Http;
 
@@ -23,6 +25,6 @@ public static class ActorsJobResultExtensions
     {
         ArgumentNullException.ThrowIfNull(job);
         ArgumentNullException.ThrowIfNull(selector);
-        return job.Saga.ToServerSentEvents(saga => selector(job.Describe(saga)));
+        return new LiveResult<SagaDescription, TValue>($"saga/{job.Name}/{job.Id}", job.Observe, saga => selector(job.Describe(saga)));
     }
 }

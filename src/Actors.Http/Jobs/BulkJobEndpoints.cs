@@ -98,7 +98,7 @@ internal static class BulkJobEndpoints
             try
             {
                 var listed = action with { IfVersion = job.Version };
-                await jobs.Get(job.Name, job.Id).Saga.ActAsync(listed, cancellationToken).ConfigureAwait(false);
+                await jobs.Get(job.Name, job.StoredId).Saga.ActAsync(listed, cancellationToken).ConfigureAwait(false);
                 return null;
             }
             catch (ActorsException refused) when (IsAboutOneJob(refused.Code))

@@ -59,7 +59,7 @@ internal static class JobEndpoints
         var handle = actors.Jobs.Get(name, id);
         var mayRead = Caller.Can(http, Verb.Read);
         var stream = new RecordStream<SagaDescription>(http, "job", saga => Of(handle.Describe(saga), mayRead));
-        return stream.OpenAsync(handle.Saga.Observe(last.ToVersion()));
+        return stream.OpenAsync(handle.Observe(last.ToVersion()));
     }
 
     private static async Task<Versioned<JobBody>> ActAsync(
@@ -95,7 +95,7 @@ internal static class JobEndpoints
             RequestId = key.Value ?? Guid.NewGuid().ToString("N"),
             IfVersion = match.Tags is null ? null : await match.Tags.ForWriteAsync(ReadVersionAsync).ConfigureAwait(false),
         };
-        var job = await handle.ActAsync(() => handle.Saga.ActAsync(action, cancellationToken), cancellationToken).ConfigureAwait(false);
+        var job = await handle.ActAsync(saga => saga.ActAsync(action, cancellationToken), cancellationToken).ConfigureAwait(false);
         return Answer(http, job, StatusCodes.Status202Accepted);
 
         async Task<long?> ReadVersionAsync() => (await handle.DescribeAsync(cancellationToken).ConfigureAwait(false)).Version;

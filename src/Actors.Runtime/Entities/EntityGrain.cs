@@ -31,7 +31,9 @@ internal sealed class EntityGrain(
     // A caller's token is read before it may renew a lease.
     protected override bool IsEssential => SecurityEntities.Contains(TypeName);
 
-    protected override RecordType<EntityState> RecordType => indexes.RecordTypeOf(Key.Kind);
+    protected override RecordType<EntityState> RecordType => field ??= registry.IsShared(Key.Kind)
+        ? indexes.RecordTypeOf(Key.Kind) with { OwnerOf = _ => null }
+        : indexes.RecordTypeOf(Key.Kind);
 
     protected override bool IsSpent => Cell.Image.State is not { } state || (!state.IsLive(Cell.Now.Utc) && state.Sends is null);
 
@@ -63,25 +65,14 @@ internal sealed class EntityGrain(
         return reply;
     }
 
-    public async Task<EntityReply> DescribeAsync(CancellationToken cancellationToken)
-    {
-        if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
-        var (image, now) = await Cell.ReadAsync(static (image, now) => (image, now));
-        RetireIfSpent();
-        return Describe(image.State, now);
-    }
+    public Task<EntityReply> DescribeAsync(CancellationToken cancellationToken)
+        => ServeAsync(DescribeOwnAsync, refusal => new EntityReply.Refused(refusal));
 
-    public async Task<EntityReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
-    {
-        if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
-        var change = await AwaitChangeAsync(request, ObservedVersionOf, cancellationToken);
-        RetireIfSpent();
-        if (change is not { } found) return null;
-        if (!IsPurged(found.State)) return Describe(found.State, found.Now);
+    public Task<EntityReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
+        => ServeAsync(() => ObserveOwnAsync(request, cancellationToken), refusal => new EntityReply.Refused(refusal));
 
-        var detail = $"The {TypeName} '{Key.Key}' was purged. Discard what you have of it. If it is created again, observe it again.";
-        return new EntityReply.Refused(new Refusal(ActorsErrorCode.Purged, detail));
-    }
+    public Task<CommandReply> ActOnTimerAsync(ActOnTimer action, CancellationToken cancellationToken)
+        => ServeAsync(() => ActOnOwnTimerAsync(action), refusal => new CommandReply.Refused(refusal));
 
     public Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
         => request.CommitAsync(Cell, ClearingMachine.Clear);
@@ -102,7 +93,27 @@ internal sealed class EntityGrain(
         RetireIfSpent();
     }
 
-    public async Task<CommandReply> ActOnTimerAsync(ActOnTimer action, CancellationToken cancellationToken)
+    private async Task<EntityReply> DescribeOwnAsync()
+    {
+        if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
+        var (image, now) = await Cell.ReadAsync(static (image, now) => (image, now));
+        RetireIfSpent();
+        return Describe(image.State, now);
+    }
+
+    private async Task<EntityReply?> ObserveOwnAsync(ObserveRecord request, CancellationToken cancellationToken)
+    {
+        if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
+        var change = await AwaitChangeAsync(request, ObservedVersionOf, cancellationToken);
+        RetireIfSpent();
+        if (change is not { } found) return null;
+        if (!IsPurged(found.State)) return Describe(found.State, found.Now);
+
+        var detail = $"The {TypeName} '{Key.Key}' was purged. Discard what you have of it. If it is created again, observe it again.";
+        return new EntityReply.Refused(new Refusal(ActorsErrorCode.Purged, detail));
+    }
+
+    private async Task<CommandReply> ActOnOwnTimerAsync(ActOnTimer action)
     {
         if (registry.Find(TypeName) is not { } type) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
 
@@ -119,7 +130,7 @@ internal sealed class EntityGrain(
         }
         catch (RequestIdReusedException exception)
         {
-            return CommandInbox.Refuse(exception);
+            return CommandInbox.Refuse(call, exception);
         }
     }
 

@@ -36,12 +36,13 @@ internal sealed class EntityIndexGrain(StoreListings store, StoreRecords rows, E
         return (request.Tag is { } tag ? EntityRules.ValidateTags([tag]) : null) ?? RecordListing.ValidatePrefix(request.Prefix);
     }
 
-    private static RecordQuery Query(ListEntities request) => new()
+    private RecordQuery Query(ListEntities request) => new()
     {
         Kind = EntityAttribute.KindOf(request.Type),
         KeyPrefix = request.Prefix,
         Status = ListsFailures(request) ? null : EntityState.Present,
         Tag = request.Tag,
+        Viewer = registry.FindViewer(EntityAttribute.KindOf(request.Type)),
     };
 
     /// <summary>A send outlasts its entity, so the failures include rows without one.</summary>

@@ -51,13 +51,15 @@ internal static class EntityMachine
         var events = EventsOf(image.State, live, result);
         var (sends, unsendable) = SendList.Add(image.State?.Sends, result.Sends, request, image.VersionAfter(), now);
         if (unsendable is not null) return Refuse(unsendable);
-        if (result.Change == HandlerChange.Remove) return Remove(image.State, fences, sends, reply, events, now.Utc);
+        var tenant = EntityOwners.After(live, request);
+        if (result.Change == HandlerChange.Remove) return Remove(image.State, fences, sends, reply, events, now.Utc, tenant);
         if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
         var timers = TimerList.Apply(live?.Timers, result.Timers, now, request.Timer, request.Metadata);
         if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
         var changed = Next(live, result, request.Lifetime, now) with
         {
             State = state,
+            Tenant = tenant,
             Fences = fences,
             Timers = timers,
             Sends = sends,
@@ -65,6 +67,7 @@ internal static class EntityMachine
             Version = image.VersionAfter(),
             DueAt = image.State?.DueAt,
         };
+        if (EntityOwners.ValidateTags(changed) is { } foreignTag) return Refuse(foreignTag);
         var (next, due) = Due(image.State, changed, now.Utc);
         return Decide.Write(next, reply, events, due);
     }
@@ -121,11 +124,13 @@ internal static class EntityMachine
         ImmutableList<StoredSend>? sends,
         TReply reply,
         ImmutableArray<RecordEvent> events,
-        DateTimeOffset now)
+        DateTimeOffset now,
+        string? tenant = null)
     {
         var purgedAt = stored?.PurgedAt + SendMachine.PurgeMemory > now ? stored?.PurgedAt : null;
         if (fences is null && sends is null && purgedAt is null) return Decide.Remove<EntityState, TReply>(reply, events);
         var absent = new EntityState { CreatedAt = now, UpdatedAt = now, Fences = fences, Sends = sends, PurgedAt = purgedAt };
+        if (sends is not null) absent = absent with { Tenant = tenant ?? stored?.Tenant };
         var retention = purgedAt is null ? EntityFences.Retention : SendMachine.PurgeMemory;
         var (next, due) = absent.DueOn(absent.NextDueAt ?? now + retention, now);
         return Decide.Write(next, reply, events, due);
@@ -134,7 +139,8 @@ internal static class EntityMachine
     private static ImmutableArray<string> TagsOf(EntityState state)
     {
         var hasFailed = state.TimersAndSends.Any(timer => timer.Failure is not null);
-        return hasFailed && !state.Tags.Contains(TimerMachine.FailedTag) ? state.Tags.Add(TimerMachine.FailedTag) : state.Tags;
+        var tags = EntityOwners.TagsOf(state);
+        return hasFailed && !tags.Contains(TimerMachine.FailedTag) ? tags.Add(TimerMachine.FailedTag) : tags;
     }
 
     private static Decision<EntityState, CommandReply> Refuse(Refusal refusal)
@@ -228,6 +234,9 @@ internal sealed record EntityRequest
     public required EntityCommand Command { get; init; }
 
     public required EntityLifetime Lifetime { get; init; }
+
+    /// <inheritdoc cref="EntityAttribute.Shared"/>
+    public bool IsShared { get; init; }
 
     public long? IfVersion { get; init; }
 

@@ -85,6 +85,12 @@ internal sealed partial class EntityRegistry : ICommandTargets, IRenamedEvents
 
     internal EntityType? Find(string name) => _types.GetValueOrDefault(name);
 
+    /// <summary>Whether all tenants use the entities of a kind, such as "entity/stock".</summary>
+    internal bool IsShared(string kind) => Find(kind[EntityAttribute.KindPrefix.Length..]) is { IsShared: true };
+
+    /// <summary>Returns the tag of the caller's tenant, if lists of this kind must leave out other tenants' entities; else null.</summary>
+    internal string? FindViewer(string kind) => Tenants.Current is { } tenant && !IsShared(kind) ? Tenants.TagOf(tenant) : null;
+
     internal Refusal RefuseUnknown(string name) => new(
         ActorsErrorCode.UnknownEntityType,
         $"Unknown entity type '{name}'. Use one of: {string.Join(", ", TypeNamesOfUsers.Order(StringComparer.Ordinal))}. "

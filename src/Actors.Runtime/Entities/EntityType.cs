@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Reflection;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Commands;
@@ -16,6 +17,9 @@ internal sealed class EntityType(string name, Type entity, Type state, EntityLif
     internal string Name { get; } = name;
 
     internal EntityLifetime Lifetime { get; } = lifetime;
+
+    /// <inheritdoc cref="EntityAttribute.Shared"/>
+    internal bool IsShared { get; } = entity.GetCustomAttribute<EntityAttribute>() is { Shared: true };
 
     internal Type State => state;
 

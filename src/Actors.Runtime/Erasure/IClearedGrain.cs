@@ -21,6 +21,10 @@ internal sealed record ClearRecord([property: Id(0)] string Purge, [property: Id
 {
     private static readonly TimeSpan Retention = TimeSpan.FromDays(30);
 
+    /// <summary>The tenant that purges, or null. Another tenant's record is left as it is.</summary>
+    [Id(2)]
+    public string? Tenant { get; init; }
+
     /// <summary>The id of the receipt that the cleared record gets.</summary>
     internal string RequestId => $"{PurgeRequest.Kind}/{Purge}";
 
@@ -37,7 +41,11 @@ internal sealed record ClearRecord([property: Id(0)] string Purge, [property: Id
             Write: clearing => StateJson.Write(new[] { clearing }),
             Read: receipt => StateJson.Read<Clearing[]>(receipt.Reply)[0]);
         var marker = new RecordEvent(StoreEraser.PurgedType, new Dictionary<string, string>());
-        return cell.ExecuteAsync((image, now) => Mark(decide(image, now)), identity);
+        return cell.ExecuteAsync(DecideOnOwn, identity);
+
+        // The purge has left its caller's context, so that its events do not name the tenant.
+        Decision<TState, Clearing> DecideOnOwn(RecordImage<TState> image, Moment now)
+            => cell.Type.IsForeign(image.State, Tenant) ? Decide.Keep<TState, Clearing>(new Clearing()) : Mark(decide(image, now));
 
         Decision<TState, Clearing> Mark(Decision<TState, Clearing> decision)
             => decision with { CommitsAlone = true, Events = [marker, .. decision.Events] };

@@ -1,4 +1,5 @@
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Security;
@@ -9,6 +10,17 @@ namespace Actors.Erasure;
 /// <summary>Decides whether a purge can begin. Once it has, it cannot be refused.</summary>
 internal sealed class PurgeCheck(StoreListings store, StoreAdministration administration, EntityRegistry entities, IGrainFactory grains)
 {
+    /// <summary>Returns the request with the stored id of its job, if its target is the key of a tenant's job.</summary>
+    internal async Task<PurgeRequest> ResolveKeyAsync(PurgeRequest request, CancellationToken cancellationToken)
+    {
+        if (PurgeRules.Validate(request) is not null || request.Target is not { } target || IsEntity(target)) return request;
+
+        // The grain of a row that cannot be decrypted does not start.
+        if (await FindRowAsync(target, cancellationToken) is { State.Length: 0 }) return request;
+        var reply = await grains.GetRecordGrain<IKeyedJobGrain>(target.Kind, target.Key).FindAsync(cancellationToken);
+        return reply is SagaReply.Done found ? request with { Target = target with { Key = found.Saga.Id } } : request;
+    }
+
     internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
     {
         if (PurgeRules.Validate(request) is { } invalid) return invalid;
@@ -19,11 +31,30 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
                 "Slots are moving between databases. Nothing was changed. Purge when their plan has ended, or run 'actors store cancel'.");
         }
 
-        if (request.Tag is not null) return null;
+        if (request.Tag is { } tag) return IsOfOtherTenant(tag) ? Tenants.RefuseUseOf("The removal of another tenant") : null;
         if (request.Target is not { } target) return await ValidateFilterAsync(request.Sagas!, cancellationToken);
-        return target.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal)
+        return IsEntity(target)
             ? await ValidateEntityAsync(target, cancellationToken)
             : await ValidateSagaAsync(target, cancellationToken);
+    }
+
+    private static bool IsEntity(PurgeTarget target) => target.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal);
+
+    private static bool IsOfOtherTenant(string tag) => Tenants.IsForeign(Tenants.OfTag(tag), Tenants.Current);
+
+    private async Task<StoredRecord?> FindRowAsync(PurgeTarget target, CancellationToken cancellationToken)
+    {
+        // The key itself is the first with this prefix.
+        var query = new RecordQuery { Kind = target.Kind, KeyPrefix = target.Key, Limit = 1, EmptiesUndecryptable = true };
+        var page = await store.AskAsync(one => one.PageAsync(query, cancellationToken));
+        return page.Records.FirstOrDefault(row => row.Key.Key == target.Key);
+    }
+
+    /// <summary>Looks at the tags of the row, because its state may not be readable.</summary>
+    private async Task<bool> IsForeignEntityAsync(PurgeTarget entity, CancellationToken cancellationToken)
+    {
+        if (Tenants.Current is not { } tenant || entities.IsShared(entity.Kind)) return false;
+        return await FindRowAsync(entity, cancellationToken) is { } row && Tenants.IsForeign(EntityOwners.OfTags(row.Tags), tenant);
     }
 
     private async Task<Refusal?> ValidateEntityAsync(PurgeTarget entity, CancellationToken cancellationToken)
@@ -31,6 +62,7 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
         // Purging a used token would let it be used again.
         var type = entity.Kind[EntityAttribute.KindPrefix.Length..];
         if (SecurityEntities.Contains(type)) return entities.RefuseUnknown(type);
+        if (await IsForeignEntityAsync(entity, cancellationToken)) return Tenants.OtherTenant;
 
         // The class of a stored entity may be gone, but a misspelled type must not look purged.
         return entities.Find(type) is not null || await HasRecordsAsync(entity.Kind, cancellationToken)
@@ -40,9 +72,7 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
 
     private async Task<Refusal?> ValidateSagaAsync(PurgeTarget saga, CancellationToken cancellationToken)
     {
-        // The key itself is the first with this prefix.
-        var query = new RecordQuery { Kind = saga.Kind, KeyPrefix = saga.Key, Limit = 1, EmptiesUndecryptable = true };
-        if (await store.AskAsync(one => one.PageAsync(query, cancellationToken)) is not { Records: [var row] } || row.Key.Key != saga.Key)
+        if (await FindRowAsync(saga, cancellationToken) is not { } row)
         {
             return new Refusal(
                 ActorsErrorCode.NotFound,
@@ -56,6 +86,7 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
                 "The saga is encrypted with a key that this silo does not have. Nothing was purged. Add it to Actors:Storage:SecretKeys.");
         }
 
+        if (SagaState.Type.IsForeign(SagaState.Type.Read(row), Tenants.Current)) return Tenants.OtherTenant;
         if (SagaFacets.IsFinal(row.Status)) return null;
 
         var detail = $"The saga is {row.Status}, and needs its data until it has ended. Nothing was changed. "

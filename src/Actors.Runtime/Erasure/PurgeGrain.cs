@@ -63,12 +63,14 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         var seen = Cell.Image.Version;
         if (await Cell.FindReceiptAsync(ResultId) is { } receipt) return new PurgeReply(Result.Read(receipt));
         var check = ActivatorUtilities.CreateInstance<PurgeCheck>(ServiceProvider);
+        request = await check.ResolveKeyAsync(request, cancellationToken);
         if (await check.ValidateAsync(request, cancellationToken) is { } refusal) return new PurgeReply(Refusal: refusal);
 
         var state = new PurgeState
         {
             StartedAt = Cell.Now.Utc,
             By = CalledBy.Current.Name,
+            Tenant = Tenants.Current,
             Reason = request.Reason,
             IsFiltered = request.Target is null,
             Remaining = request.Sagas,
@@ -127,7 +129,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task ChooseAsync(PurgeState state)
     {
-        var page = await ListAsync(state.Remaining!);
+        var page = await ListRemainingAsync(state);
 
         // After the list, because a saga that has ended begins no method.
         var calling = state.Tagged is { } tagged ? await WorkOf(tagged).FindCallingAsync(SiloEnding) : [];
@@ -169,7 +171,16 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         if (next.Tagged is null) await NewBatch().CompactAsync(SiloEnding);
     }
 
-    private TaggedWork WorkOf(TagProgress progress) => ActivatorUtilities.CreateInstance<TaggedWork>(ServiceProvider, progress.Tag);
+    private TaggedWork WorkOf(TagProgress progress)
+        => ActivatorUtilities.CreateInstance<TaggedWork>(ServiceProvider, new TagScope(progress.Tag, Cell.Image.State!.Tenant));
+
+    /// <summary>A filter selects what the tenant's list shows. A tag also reaches sagas without an owner, which can have its data.</summary>
+    private async Task<Page<SagaDescription>> ListRemainingAsync(PurgeState state)
+    {
+        if (state.Tagged is null) ActorsContext.Empty.WithTenant(state.Tenant).Enter();
+        var page = await ListAsync(state.Remaining!);
+        return page with { Items = page.Items.RemoveAll(saga => Tenants.IsForeign(saga.Context?.Tenant, state.Tenant)) };
+    }
 
     private static PurgeTarget TargetOf(SagaDescription saga) => new(SagaKeys.Kind(saga.Definition), saga.Id);
 
@@ -182,7 +193,8 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task EraseAsync(PurgeState state)
     {
-        var clearings = await NewBatch().EraseAsync(state.Batch, new ClearRecord(Key.Key, state.IsFiltered), SiloEnding);
+        var request = new ClearRecord(Key.Key, state.IsFiltered) { Tenant = state.Tenant };
+        var clearings = await NewBatch().EraseAsync(state.Batch, request, SiloEnding);
         var cleared = clearings.Where(one => one.Value.Version > 0).Select(one => one.Key.ToString())
             .Order(StringComparer.Ordinal).ToList();
         var result = state.Result with

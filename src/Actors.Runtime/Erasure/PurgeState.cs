@@ -8,12 +8,13 @@ namespace Actors.Erasure;
 /// <summary>The record of a purge that is under way.</summary>
 internal sealed record PurgeState
 {
-    internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 5 };
+    internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 7 };
 
-    /// <summary>Release 0.4.0 would drop the children, and 0.5.0 the tag. It must be the first member of the row.</summary>
+    /// <summary>Release 0.4.0 would drop the children, 0.5.0 the tag, and 0.7.0 the tenant. It must be the first member of the row.</summary>
     [JsonPropertyOrder(-1)]
     public int? Format => this switch
     {
+        { Tenant: not null } => 7,
         { Tagged: not null } => 5,
         { Children: not null } => 4,
         _ => null,
@@ -22,6 +23,9 @@ internal sealed record PurgeState
     public required DateTimeOffset StartedAt { get; init; }
 
     public string? By { get; init; }
+
+    /// <summary>The tenant that has asked for the purge, or null. The purge leaves the records of other tenants.</summary>
+    public string? Tenant { get; init; }
 
     public string? Reason { get; init; }
 

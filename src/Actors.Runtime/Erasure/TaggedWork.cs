@@ -2,6 +2,7 @@ using Actors.Cluster;
 using Actors.Entities;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Schedules;
 using Actors.Security;
 using Actors.Storage;
 
@@ -9,28 +10,42 @@ namespace Actors.Erasure;
 
 /// <summary>Finds and stops what has one tag, for a purge. Every method can be repeated.</summary>
 internal sealed class TaggedWork(
-    StoreListings store, IGrainFactory grains, SiloCalls<IRunningMethodService> silos, TimeProvider time, string tag)
+    StoreListings store,
+    IGrainFactory grains,
+    SiloCalls<IRunningMethodService> silos,
+    EntityRegistry entities,
+    TimeProvider time,
+    TagScope scope)
 {
     private const int CallsMax = 50;
 
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    private RecordQuery Sagas => SagaSearch.Everything with { Tag = SagaFacets.TagOfUser(tag) };
+    private RecordQuery Sagas => SagaSearch.Everything with { Tag = SagaFacets.TagOfUser(scope.Tag) };
 
-    private RecordQuery Schedules => new() { Kind = GrainTypes.Schedule, Tag = tag, EmptiesUndecryptable = true };
+    private RecordQuery Schedules => new() { Kind = GrainTypes.Schedule, Tag = scope.Tag, EmptiesUndecryptable = true };
 
-    private RecordQuery Entities
-        => new() { Kind = EntityAttribute.KindPrefix, KindIsPrefix = true, Tag = tag, EmptiesUndecryptable = true };
+    private RecordQuery Entities => new()
+    {
+        Kind = EntityAttribute.KindPrefix,
+        KindIsPrefix = true,
+        Tag = scope.Tag,
+        Viewer = scope.Tenant is { } tenant ? Tenants.TagOf(tenant) : null,
+        EmptiesUndecryptable = true,
+    };
 
     /// <summary>Leaves out a schedule whose encryption key is missing. Its grain cannot delete it, so it is counted at the end.</summary>
     internal IAsyncEnumerable<PurgeTarget> ListSchedules(PurgeTarget? after, CancellationToken cancellationToken)
-        => Scan(Schedules, after, cancellationToken).Where(row => row.State.Length > 0).Select(TargetOf);
+        => Scan(Schedules, after, cancellationToken)
+            .Where(row => row.State.Length > 0 && Reaches(ScheduleState.Type, row))
+            .Select(TargetOf);
 
     /// <summary>Leaves out tokens and keys, because purging a used token would let it be used again.</summary>
     internal IAsyncEnumerable<PurgeTarget> ListEntities(PurgeTarget? after, CancellationToken cancellationToken)
         => Scan(Entities, after, cancellationToken)
             .Where(row => !SecurityEntities.Contains(row.Key.Kind[EntityAttribute.KindPrefix.Length..]))
+            .Where(row => !(scope.LeavesShared && entities.IsShared(row.Key.Kind)))
             .Select(TargetOf);
 
     /// <summary>Cancels the sagas, and waits a while for those that are about to end.</summary>
@@ -48,18 +63,18 @@ internal sealed class TaggedWork(
     /// <exception cref="RecordFaultException">A silo has not answered.</exception>
     internal async Task<HashSet<PurgeTarget>> FindCallingAsync(CancellationToken cancellationToken)
     {
-        var reply = await silos.AskAsync(silo => silo.FindSagasAsync(tag), cancellationToken);
+        var reply = await silos.AskAsync(silo => silo.FindSagasAsync(scope.Tag), cancellationToken);
         if (reply.IsComplete) return [.. reply.Answers.SelectMany(sagas => sagas)];
         throw new RecordFaultException(
             ActorsErrorCode.Unavailable, "A silo has not said which methods it runs. It may be unreachable.");
     }
 
-    internal Task<long> CountSagasAsync(CancellationToken cancellationToken) => CountAsync(Sagas, cancellationToken);
+    internal Task<long> CountSagasAsync(CancellationToken cancellationToken) => CountAsync(Sagas, SagaState.Type, cancellationToken);
 
     /// <summary>Counts all that has the tag, in the order in which one kind starts work in the next.</summary>
     internal async Task<long> CountAsync(CancellationToken cancellationToken)
     {
-        var schedules = await CountAsync(Schedules, cancellationToken);
+        var schedules = await CountAsync(Schedules, ScheduleState.Type, cancellationToken);
         var sagas = await CountSagasAsync(cancellationToken);
         return schedules + sagas + await ListEntities(after: null, cancellationToken).LongCountAsync(cancellationToken);
     }
@@ -91,11 +106,30 @@ internal sealed class TaggedWork(
 
     private IAsyncEnumerable<(RecordKey Key, SagaState Saga)> ListUnfinished(CancellationToken cancellationToken)
         => RecordScans.ByKey(store, Sagas, SagaSearch.NamesOf(SagaSearch.Unfinished), after: null, cancellationToken)
+            .Where(row => Reaches(SagaState.Type, row))
             .Select(row => (row.Key, SagaState.Type.Read(row)));
 
     private IAsyncEnumerable<StoredRecord> Scan(RecordQuery query, PurgeTarget? after, CancellationToken cancellationToken)
         => RecordScans.ByKey(store, query, [], after is null ? null : RecordKey.Create(after.Kind, after.Key), cancellationToken);
 
-    private Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)
-        => store.AskAsync(one => one.CountAsync(query, cancellationToken));
+    /// <summary>A row that cannot be decrypted may be the tenant's, so it counts.</summary>
+    private bool Reaches<TState>(RecordType<TState> type, StoredRecord row)
+        where TState : class
+        => scope.Tenant is null || row.State.Length == 0 || !type.IsForeign(type.Read(row), scope.Tenant);
+
+    private async Task<long> CountAsync<TState>(RecordQuery query, RecordType<TState> type, CancellationToken cancellationToken)
+        where TState : class
+    {
+        if (scope.Tenant is null) return await store.AskAsync(one => one.CountAsync(query, cancellationToken));
+        return await Scan(query, after: null, cancellationToken).LongCountAsync(row => Reaches(type, row), cancellationToken);
+    }
+}
+
+/// <summary>What the purge of a tag reaches.</summary>
+/// <param name="Tag">The tag.</param>
+/// <param name="Tenant">The tenant that purges, or null. The records of other tenants are left.</param>
+internal sealed record TagScope(string Tag, string? Tenant)
+{
+    /// <summary>Whether the purge is by a tenant or of one, so that the entities of shared types stay.</summary>
+    internal bool LeavesShared => Tenant is not null || Tenants.OfTag(Tag) is not null;
 }

@@ -16,6 +16,7 @@ internal sealed class UnreachedData(StoreListings store, EntityRegistry entities
         List<string> places = [];
         foreach (var kind in entities.TypeNamesOfUsers.Select(EntityAttribute.KindOf))
         {
+            if (prefix == Tenants.TagPrefix && entities.IsShared(kind)) continue;
             if (await HasUntaggedAsync(kind, prefix, cancellationToken)) places.Add(kind);
         }
 

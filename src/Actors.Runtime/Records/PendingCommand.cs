@@ -35,7 +35,7 @@ internal abstract class PendingCommand<TState>
     internal abstract DueChange Due { get; }
 
     /// <summary>Applies the command to an image. If its own code throws, only its caller gets the exception.</summary>
-    internal abstract void Apply(ref RecordImage<TState> image, Moment now);
+    internal abstract void Apply(RecordType<TState> type, ref RecordImage<TState> image, Moment now);
 
     internal abstract ImmutableArray<NewReceipt> Receipts();
 
@@ -69,10 +69,11 @@ internal sealed class PendingCommand<TState, TReply>(
 
     internal override DueChange Due => Writes ? _decision.Due : DueChange.Keep;
 
-    internal override void Apply(ref RecordImage<TState> image, Moment now)
+    internal override void Apply(RecordType<TState> type, ref RecordImage<TState> image, Moment now)
     {
         try
         {
+            type.RequireOwn(image.State, Metadata?.Context?.Tenant);
             (_decision, _thrown) = (decide(image, now), null);
         }
         catch (Exception exception)

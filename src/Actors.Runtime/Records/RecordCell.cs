@@ -37,6 +37,8 @@ internal sealed class RecordCell<TState>(
     /// <summary>Since when a commit has been waiting for a user's transaction that holds the row; null if none is.</summary>
     public DateTimeOffset? BlockedSince => _commits.BlockedSince;
 
+    public RecordType<TState> Type => type;
+
     public CommitSignal Signal => _commits.Signal;
 
     /// <summary>The current time for a state machine.</summary>
@@ -61,6 +63,7 @@ internal sealed class RecordCell<TState>(
     /// <param name="decide">A pure function. It runs again on another image if an earlier command is dropped.</param>
     /// <param name="request">Makes the command idempotent. Null for commands that already are.</param>
     /// <exception cref="RecordFaultException">Another activation has written, the record is overloaded, or the outcome is unknown.</exception>
+    /// <exception cref="OtherTenantException">The record belongs to another tenant than the caller's. Nothing was written.</exception>
     /// <exception cref="RecordTooLargeException">The state would be too large. Nothing was written.</exception>
     /// <exception cref="RequestIdReusedException">The request id belongs to another body. Nothing was written.</exception>
     public Task<TReply> ExecuteAsync<TReply>(

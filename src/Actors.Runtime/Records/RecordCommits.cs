@@ -81,7 +81,7 @@ internal sealed class RecordCommits<TState>(
         if (HasEnded) return Task.FromException<TReply>(RecordFaults.Fenced(key, "the activation has ended"));
         if (pending.ReadsOnly && BlockedSince is not null) ReplyFromCommitted(pending);
         if (pending.Reply.IsCompleted) return pending.Reply;
-        pending.Apply(ref _newest, Now);
+        pending.Apply(type, ref _newest, Now);
         if (pending.Writes) pending.Span = CommitSpan.Start(key.Kind);
         if (!pending.Writes && _waiting.Count == 0 && Running.IsCompleted)
         {
@@ -326,7 +326,7 @@ internal sealed class RecordCommits<TState>(
         bool Applies(PendingCommand<TState> command)
         {
             var before = image;
-            command.Apply(ref image, moment);
+            command.Apply(type, ref image, moment);
             if (!oneByOne || !command.Writes || RecordWrites.FindUnwritable(type, command) is not { } fault) return true;
             image = before;
             command.Fail(fault);
@@ -337,7 +337,7 @@ internal sealed class RecordCommits<TState>(
     private void ReplyFromCommitted(PendingCommand<TState> read)
     {
         var image = Committed;
-        read.Apply(ref image, Now);
+        read.Apply(type, ref image, Now);
         read.Complete();
     }
 

@@ -102,6 +102,30 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     {
     }
 
+    /// <summary>Serves a call, unless the record belongs to another tenant than the caller's.</summary>
+    /// <param name="serve">Serves it.</param>
+    /// <param name="refuse">Makes the reply of a refusal, or throws it.</param>
+    private protected Task<TReply> ServeAsync<TReply>(Func<Task<TReply>> serve, Func<Refusal, TReply> refuse)
+    {
+        return Tenants.Current is { } tenant ? ServeTenantAsync() : serve();
+
+        async Task<TReply> ServeTenantAsync()
+        {
+            try
+            {
+                // The cell checks each decision. This comes earlier, so that the call neither waits for the record nor wakes it.
+                RecordType.RequireOwn(Cell.Image.State, tenant);
+                return await serve();
+            }
+            catch (OtherTenantException)
+            {
+                ActorsContext.Empty.Enter();
+                await Cell.ConfirmAsync();
+                return refuse(Tenants.OtherTenant);
+            }
+        }
+    }
+
     /// <summary>Exempts the activation from collection for a time, also under memory pressure. Zero ends the exemption.</summary>
     private protected void KeepAwake(TimeSpan duration)
     {
@@ -170,6 +194,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
             var state = Cell.PeekCommitted().State;
             if (_isLeaving || SiloEnding.IsCancellationRequested) throw RecordFaults.Fenced(Key, "the activation has ended");
 
+            RecordType.RequireOwn(state, Tenants.Current);
             var now = Cell.Now;
             var version = versionOf(state, now);
             if (seen > 0 && version > seen) return (state, now);

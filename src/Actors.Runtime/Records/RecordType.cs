@@ -10,6 +10,9 @@ internal sealed record RecordType<TState>
 {
     internal Func<TState, Facets> Facets { get; init; } = _ => Records.Facets.None;
 
+    /// <summary>The tenant that a state belongs to, or null. The cell refuses the commands and reads of other tenants.</summary>
+    internal Func<TState, string?> OwnerOf { get; init; } = _ => null;
+
     /// <summary>The number that lists are ordered by, for a kind with <see cref="StoredKind.HasSortKey"/>. It must never change.</summary>
     internal Func<TState, long> SortKey { get; init; } = _ => StartQuery.Unknown;
 

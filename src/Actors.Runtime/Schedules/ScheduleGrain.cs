@@ -32,64 +32,19 @@ internal sealed partial class ScheduleGrain(
         return base.OnDeactivateAsync(reason, cancellationToken);
     }
 
-    public async Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
-    {
-        var timed = Timetable.Normalize(schedule, Cell.Image.State?.Schedule);
-        var wrong = Timetable.Validate(timed)
-            ?? Timetable.RefuseAmbiguity(timed, Cell.Image.State?.Schedule)
-            ?? ScheduleRules.ValidateTags(timed);
-        if (wrong is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
-        var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
-        if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
+    public Task<ScheduleReply> PutAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
+        => ServeAsync(() => PutOwnAsync(schedule, ifVersion, cancellationToken), Refuse);
 
-        // Putting a description back is no change.
-        var stored = Cell.Image.State?.Schedule.Target;
-        if (stored is not null && ScheduleState.Show(stored) == target) target = stored;
+    public Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken)
+        => ServeAsync(() => ReplyAsync(new ScheduleOutcome()), Refuse);
 
-        var isSame = stored is not null && await targets.IsSameAsync(Name, stored, target, Cell.Now.Utc, cancellationToken);
-        var (caller, before) = (ActorsContext.Current, Cell.Image.State?.Context);
-        var outcome = await Cell.ExecuteAsync(
-            (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null, caller));
-        var losesValue = before?.Any(value => Cell.Image.State?.Context.GetValueOrDefault(value.Key) != value.Value) is true;
-        if (losesValue && outcome.Refusal is null) LogOtherContext(Name, $"{before}", $"{caller}");
-        Report(outcome);
+    public Task<ScheduleReply> ActAsync(ActOnSchedule action, CancellationToken cancellationToken)
+        => ServeAsync(() => ActOnOwnAsync(action, cancellationToken), Refuse);
 
-        // An occurrence may have waited for this registration.
-        if (outcome.Refusal is null && Cell.Image.State is { Pending: null } state && state.NextAt <= Cell.Now.Utc) _ = ContinueAsync();
-        return await ReplyAsync(outcome);
-    }
+    public Task<bool> DeleteAsync(CancellationToken cancellationToken) => ServeAsync(DeleteOwnAsync, Throw);
 
-    public Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken) => ReplyAsync(new ScheduleOutcome());
-
-    public async Task<ScheduleReply> ActAsync(ActOnSchedule action, CancellationToken cancellationToken)
-    {
-        if (ScheduleRules.Validate(action) is { } wrong) return new ScheduleReply.Refused(wrong);
-        var ended = action.Verb == ScheduleVerb.Run ? (await AskLastSagaAsync()).Ended : null;
-        var identity = new RequestIdentity<ScheduleOutcome>(
-            action.RequestId!, RequestIdentity.HashOf(WireNames.Of(action.Verb), body: null), ActionRetention, _ => "{}", _ => new());
-        try
-        {
-            var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Act(image, Name, action, ended, now), identity);
-            if (outcome.Sends is not null) await WaitUpToAsync(Work(), RunWaitMax, cancellationToken);
-            return await ReplyAsync(outcome);
-        }
-        catch (RequestIdReusedException exception)
-        {
-            return new ScheduleReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
-        }
-    }
-
-    public async Task<bool> DeleteAsync(CancellationToken cancellationToken)
-    {
-        var existed = await Cell.ExecuteAsync((image, _) => ScheduleMachine.Delete(image));
-        if (!existed) await Cell.ConfirmAsync();
-        Watch.Follow(null);
-        RetireIfSpent();
-        return existed;
-    }
-
-    public Task<bool> DeleteIfAsync(long version, CancellationToken cancellationToken) => Cell.DeleteIfAsync(
-        state => state.Revision == version, ScheduleMachine.Delete);
+    public Task<bool> DeleteIfAsync(long version, CancellationToken cancellationToken)
+        => ServeAsync(() => Cell.DeleteIfAsync(state => state.Revision == version, ScheduleMachine.Delete), Throw);
 
     public async Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
     {
@@ -110,6 +65,67 @@ internal sealed partial class ScheduleGrain(
     {
         _ = Work();
         return Task.CompletedTask;
+    }
+
+    private static ScheduleReply Refuse(Refusal refusal) => new ScheduleReply.Refused(refusal);
+
+    private static bool Throw(Refusal refusal) => throw new ActorsException(refusal);
+
+    private async Task<ScheduleReply> PutOwnAsync(Schedule schedule, long? ifVersion, CancellationToken cancellationToken)
+    {
+        var timed = Timetable.Normalize(schedule, Cell.Image.State?.Schedule);
+        var wrong = Timetable.Validate(timed)
+            ?? Timetable.RefuseAmbiguity(timed, Cell.Image.State?.Schedule)
+            ?? ScheduleRules.ValidateTags(timed);
+        if (wrong is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = wrong });
+        var (target, refusal) = await targets.ReadAsync(Name, timed.Target, Cell.Now.Utc, cancellationToken);
+        if (refusal is not null) return await ReplyAsync(new ScheduleOutcome { Refusal = refusal });
+
+        // Putting a description back is no change.
+        var stored = Cell.Image.State?.Schedule.Target;
+        if (stored is not null && ScheduleState.Show(stored) == target) target = stored;
+
+        var isSame = stored is not null && await targets.IsSameAsync(Name, stored, target, Cell.Now.Utc, cancellationToken);
+        var (caller, before) = (ActorsContext.Current, Cell.Image.State?.Context);
+        var outcome = await Cell.ExecuteAsync(
+            (image, now) => ScheduleMachine.Put(image, timed with { Target = target }, ifVersion, now, isSame ? stored : null, caller));
+        var losesValue = before?.Any(value => Cell.Image.State?.Context.GetValueOrDefault(value.Key) != value.Value) is true;
+        if (losesValue && outcome.Refusal is null && before!.Tenant is null) LogOtherContext(Name, $"{before}", $"{caller}");
+        Report(outcome);
+
+        // An occurrence may have waited for this registration.
+        if (outcome.Refusal is null && Cell.Image.State is { Pending: null } state && state.NextAt <= Cell.Now.Utc) _ = ContinueAsync();
+        return await ReplyAsync(outcome);
+    }
+
+    private async Task<ScheduleReply> ActOnOwnAsync(ActOnSchedule action, CancellationToken cancellationToken)
+    {
+        if (ScheduleRules.Validate(action) is { } wrong) return new ScheduleReply.Refused(wrong);
+        var ended = action.Verb == ScheduleVerb.Run ? (await AskLastSagaAsync()).Ended : null;
+
+        // Only a schedule without an owner gets the actions of several tenants.
+        var id = Ownership.ScopeRequestId(action.RequestId!, Cell.Image.State?.Context.Tenant is null ? Tenants.Current : null);
+        var identity = new RequestIdentity<ScheduleOutcome>(
+            id, RequestIdentity.HashOf(WireNames.Of(action.Verb), body: null), ActionRetention, _ => "{}", _ => new());
+        try
+        {
+            var outcome = await Cell.ExecuteAsync((image, now) => ScheduleMachine.Act(image, Name, action, ended, now), identity);
+            if (outcome.Sends is not null) await WaitUpToAsync(Work(), RunWaitMax, cancellationToken);
+            return await ReplyAsync(outcome);
+        }
+        catch (RequestIdReusedException exception)
+        {
+            return new ScheduleReply.Refused(new Refusal(ActorsErrorCode.RequestIdReused, exception.Message));
+        }
+    }
+
+    private async Task<bool> DeleteOwnAsync()
+    {
+        var existed = await Cell.ExecuteAsync((image, _) => ScheduleMachine.Delete(image));
+        if (!existed) await Cell.ConfirmAsync();
+        Watch.Follow(null);
+        RetireIfSpent();
+        return existed;
     }
 
     private Task Work() => _work = _work.IsCompleted ? WorkAsync() : _work;
@@ -219,7 +235,7 @@ internal sealed partial class ScheduleGrain(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The schedule '{Schedule}' had the context {Before}, and was replaced in the context {After}. "
-            + "Its runs now have that context. If two tenants use this name, the first has lost its schedule, so put the tenant into it.")]
+            + "Its runs now have that context. If they are two tenants, declare the tenant with ActorsContext.SetTenant.")]
     private partial void LogOtherContext(string schedule, string before, string after);
 
     [LoggerMessage(

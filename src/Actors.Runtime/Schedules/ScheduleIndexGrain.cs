@@ -14,8 +14,15 @@ internal sealed class ScheduleIndexGrain(StoreListings store, ScheduleOrphans or
     {
         if (request.Tag is { } tag && SagaRules.ValidateTags([tag]) is { } wrong) return new Page<ScheduleDescription>([], Refusal: wrong);
 
-        var query = new RecordQuery { Kind = GrainTypes.Schedule, KeyPrefix = request.Prefix, Tag = request.Tag, Limit = request.Limit };
-        var page = await RecordListing.PageAsync(store, query, request.Cursor, record => record, cancellationToken);
+        var tenant = Tenants.Current;
+        var query = new RecordQuery
+        {
+            Kind = GrainTypes.Schedule,
+            KeyPrefix = request.Prefix,
+            Tag = request.Tag ?? (tenant is null ? null : Tenants.TagOf(tenant)),
+            Limit = request.Limit,
+        };
+        var page = await RecordListing.PageAsync(store, query, request.Cursor, record => IsOwn(record) ? record : null, cancellationToken);
         List<ScheduleDescription> items = [];
         foreach (var record in page.Items)
         {
@@ -23,5 +30,7 @@ internal sealed class ScheduleIndexGrain(StoreListings store, ScheduleOrphans or
         }
 
         return new Page<ScheduleDescription>([.. items], page.NextCursor, page.Refusal);
+
+        bool IsOwn(StoredRecord record) => tenant is null || ScheduleState.Type.Read(record).Context.Tenant == tenant;
     }
 }

@@ -22,6 +22,12 @@ internal static class ScheduleMachine
         "With the values of this call, the schedule's context would be too large. To remove values, delete the schedule and set it again.");
 
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(3650);
+    /// <summary>The tenant would adopt the schedule, and its removal would then delete it.</summary>
+    private static readonly Refusal OfAllTenants = new(
+        ActorsErrorCode.OtherTenant,
+        "This schedule belongs to no tenant, so a tenant cannot replace it. Nothing was changed. Put it inside ActorsContext.Leave(), "
+        + "or give the tenant's schedule a name of its own, such as '{tenant}-{name}'.");
+
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
     /// <summary>Creates or replaces the schedule, whose times and target are valid.</summary>
@@ -40,7 +46,8 @@ internal static class ScheduleMachine
         ActorsContext? caller = null)
     {
         var stored = image.State;
-        if (Merge(schedule.KeepsContext ? stored?.Context : null, caller) is not { } context) return Refuse(ContextTooLarge);
+        if (stored is { Context.Tenant: null } && caller?.Tenant is not null) return Refuse(OfAllTenants);
+        if (Merge(KeptContext(stored, schedule, caller), caller) is not { } context) return Refuse(ContextTooLarge);
         DateTimeOffset? registeredAt = schedule.IsRegistered ? stored?.RegisteredAt ?? now.Utc : null;
         schedule = schedule with { IsRegistered = false, KeepsContext = false };
         if (stored?.Schedule == schedule && stored.Context.Equals(context))
@@ -312,7 +319,15 @@ internal static class ScheduleMachine
     private static RecordEvent EventOf(string type, ScheduleRun run)
         => new(type, new ScheduleRunData(run.Id, run.DueAt, run.Missed, run.Code), IsDue: true);
 
-    /// <summary>Keeps the values that the caller lacks, so that an operator's edit keeps the tenant. Null if that is too large.</summary>
+    /// <summary>A caller without a tenant does not take a schedule from its owner, unless the application registers that name.</summary>
+    private static ActorsContext? KeptContext(ScheduleState? stored, Schedule schedule, ActorsContext? caller)
+    {
+        if (schedule.KeepsContext) return stored?.Context;
+        var keepsOwner = stored?.Context.Tenant is not null && caller?.Tenant is null && !schedule.IsRegistered;
+        return keepsOwner ? stored!.Context : null;
+    }
+
+    /// <summary>Keeps the stored values that the caller lacks. Null if that is too large.</summary>
     private static ActorsContext? Merge(ActorsContext? stored, ActorsContext? caller)
     {
         try

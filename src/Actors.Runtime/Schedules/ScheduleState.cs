@@ -17,6 +17,7 @@ internal sealed record ScheduleState
     internal static RecordType<ScheduleState> Type { get; } = new()
     {
         Facets = Facets,
+        OwnerOf = state => state.Context.Tenant,
         LatestFormat = 5,
         Upgrade = (state, _, _) => LegacySchedules.Upgrade(state),
         FindBreach = ScheduleInvariants.FindBreach,

@@ -124,9 +124,9 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
     // One statement, because each has its own snapshot.
     private static NpgsqlBatchCommand Command(EntryQuery query, bool filters)
     {
-        var isOwned = filters
-            ? $" and (select true from actors.record r where r.kind = t.kind and r.key = t.key{OwnedRows.And(filters, "r")})"
-            : "";
+        var isVisible = query.Viewer is null ? "" : $" and {OwnerTags.InPostgres("$14")}";
+        var ofRow = OwnedRows.And(filters, "r") + isVisible;
+        var isOwned = ofRow.Length == 0 ? "" : $" and (select true from actors.record r where r.kind = t.kind and r.key = t.key{ofRow})";
         var page = PageRows(query, isOwned);
         var marks =
             $"""
@@ -162,7 +162,8 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
             Sql.Long(query.Limit),
             Sql.Long(query.BytesMax),
             Sql.Texts([.. query.Ranges.Select(range => range.From)]),
-            Sql.Texts([.. query.Ranges.Select(range => range.To)]));
+            Sql.Texts([.. query.Ranges.Select(range => range.To)]),
+            Sql.Text(query.Viewer ?? ""));
     }
 
     // Each range is a scan of the index that ends after a page. States are only read for the entries that are left after the sort.

@@ -51,14 +51,18 @@ internal sealed class SqliteEntryIndex(SqliteThread reader, SqliteThread lister,
         var stored = SqliteSchema.Meta(session, IndexRegistration.KeyOf(query.Kind, query.Index));
         var registration = stored is null ? null : IndexRegistration.Parse(stored);
         object?[] prefix = [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix)];
+        var isVisible = SqliteEntryScan.IsVisible("$5");
         var page = RecordPage.Take(SqliteEntryScan.Read(session, query), query.PageSize);
         var marked = RecordPage.Take(
-            session.Rows($"{SqliteEntryScan.Rows} where {WithTag}", SqliteValues.Record, [.. prefix, query.Kind, registration?.Mark]),
+            session.Rows(
+                $"{SqliteEntryScan.Rows} where {isVisible} and {WithTag}",
+                SqliteValues.Record,
+                [.. prefix, query.Kind, registration?.Mark, query.Viewer]),
             query.MarkedSize);
         var unreadable = Texts(
             session,
-            $"select t.key from record_tag t where {WithTag} limit {EntryQuery.UnreadableMax}",
-            [.. prefix, query.Kind, EntryTags.Unreadable(query.Index)]);
+            $"select t.key from record_tag t where {isVisible} and {WithTag} limit {EntryQuery.UnreadableMax}",
+            [.. prefix, query.Kind, EntryTags.Unreadable(query.Index), query.Viewer]);
         var count = query.Counts ? SqliteEntryScan.Count(session, query) : 0;
         return new EntrySnapshot(registration, clock.GetUtcNow(), page, marked, unreadable, count);
     }

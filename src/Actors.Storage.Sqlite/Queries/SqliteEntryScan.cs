@@ -26,10 +26,14 @@ internal static class SqliteEntryScan
 
     internal static long Count(SqliteSession session, EntryQuery query)
     {
-        const string sql = $"select count(*) from record_tag t where {HasPrefix} and t.tag >= $3 and t.tag < $4";
+        var sql = $"select count(*) from record_tag t where {HasPrefix} and t.tag >= $3 and t.tag < $4 and {IsVisible("$5")}";
         var prefixEnd = TextPrefix.EndOf(query.KeyPrefix);
-        return query.Ranges.Sum(range => (long)session.Scalar(sql, query.KeyPrefix, prefixEnd, range.From, range.To)!);
+        return query.Ranges.Sum(range => (long)session.Scalar(sql, query.KeyPrefix, prefixEnd, range.From, range.To, query.Viewer)!);
     }
+
+    /// <summary>The condition of <see cref="EntryQuery.Viewer"/> for the tag <c>t</c>. Without a viewer, it reads no record.</summary>
+    internal static string IsVisible(string viewer)
+        => $"({viewer} is null or (select {OwnerTags.InSqlite(viewer)} from record r where r.kind = t.kind and r.key = t.key))";
 
     // It keeps the next position of each range, and no states, which can be large.
     private static IEnumerable<StoredRecord> Merge(SqliteSession session, EntryQuery query)
@@ -59,6 +63,6 @@ internal static class SqliteEntryScan
             ? "(t.tag, t.kind, t.key) < ($4, $3, $5) and t.tag >= $6 order by t.tag desc, t.kind desc, t.key desc"
             : "(t.tag, t.kind, t.key) > ($4, $3, $5) and t.tag < $6 order by t.tag, t.kind, t.key";
         object?[] arguments = [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix), query.Kind, seek.After.Entry, seek.After.Key, seek.End];
-        return session.Rows($"{select} where {HasPrefix} and {range}", read, arguments);
+        return session.Rows($"{select} where {HasPrefix} and {IsVisible("$7")} and {range}", read, [.. arguments, query.Viewer]);
     }
 }

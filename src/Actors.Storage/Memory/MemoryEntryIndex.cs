@@ -41,7 +41,8 @@ internal sealed class MemoryEntryIndex(MemoryTables tables, Lock gate, TimeProvi
         string? registration;
         lock (gate)
         {
-            rows = [.. tables.Matching(new RecordQuery { Kind = query.Kind, KeyPrefix = query.KeyPrefix, Status = EntryTags.Status })];
+            var all = new RecordQuery { Kind = query.Kind, KeyPrefix = query.KeyPrefix, Status = EntryTags.Status, Viewer = query.Viewer };
+            rows = [.. tables.Matching(all)];
             registration = _registrations.GetValueOrDefault(IndexRegistration.KeyOf(query.Kind, query.Index));
         }
 

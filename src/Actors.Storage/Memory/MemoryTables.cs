@@ -78,6 +78,7 @@ internal sealed class MemoryTables
             (query.KindIsPrefix ? record.Key.Kind.StartsWith(query.Kind, StringComparison.Ordinal) : record.Key.Kind == query.Kind)
             && record.Key.Key.StartsWith(query.KeyPrefix, StringComparison.Ordinal)
             && (query.Status is null || record.Status == query.Status)
+            && OwnerTags.AreVisibleTo(record.Tags, query.Viewer)
             && (query.Tag is null || record.Tags.Contains(query.Tag)));
 
     internal IEnumerable<(string Entry, RecordKey Key)> EntriesIn(string from, string to)

@@ -22,6 +22,9 @@ internal sealed record EntryQuery(string Kind, string Index, ImmutableArray<Entr
     /// <summary>Applies to all parts of the result.</summary>
     internal string KeyPrefix { get; init; } = "";
 
+    /// <inheritdoc cref="RecordQuery.Viewer"/>
+    internal string? Viewer { get; init; }
+
     /// <inheritdoc cref="RecordQuery.Share"/>
     internal UnitSet? Share { get; init; }
 

@@ -259,7 +259,7 @@ public sealed class JobExamples
             var tenants = input.Tenants;
             foreach (var tenant in tenants)
             {
-                using var context = ActorsContext.Set("tenant", tenant);
+                using var context = ActorsContext.SetTenant(tenant);
                 await actors.Jobs.EnqueueAsync(new Report(), new() { Id = $"{job.Id}-{tenant}" }, cancellationToken);
             }
         }

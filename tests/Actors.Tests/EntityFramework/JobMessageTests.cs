@@ -122,9 +122,9 @@ public sealed class JobMessageTests(SqliteBooks app)
         var options = new JobOptions { Id = $"shared-with-{second}" };
         var database = await TenantApp.MigrateAsync(await app.CreateDatabaseAsync());
         using var instance = app.NewInstance(database);
-        foreach (var tenant in new[] { "acme", second })
+        foreach (var company in new[] { "acme", second })
         {
-            using var context = ActorsContext.Set("tenant", tenant);
+            using var context = ActorsContext.Set("company", company);
             await OutboxSpec.SaveAsync(instance, books => books.Enqueue(new Memo("monthly"), options, dropIfEnqueued: true));
         }
 

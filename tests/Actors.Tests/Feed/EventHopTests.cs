@@ -85,7 +85,7 @@ public sealed class EventHopTests
         {
             new CalledBy("caller") { Chain = new(hops, Width: 0) }.Enter();
             commands.Add(new PendingCommand<Tally, bool>((_, _) => Decide.Write(new Tally(1), true, emitted), request: null));
-            commands[^1].Apply(ref image, default);
+            commands[^1].Apply(new RecordType<Tally>(), ref image, default);
         }
 
         return RecordWrites.TryBuild(CellBench.Key, new RecordType<Tally>(), default, image, commands)!;

@@ -200,7 +200,7 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     }
 
     [Fact]
-    public async Task The_users_of_a_tenant_share_a_key_and_another_tenant_is_refused()
+    public async Task The_users_of_a_tenant_share_a_key()
     {
         using var tenant = ActorsContext.Set("tenant", "acme");
         using (ActorsContext.Set("user", "ada")) await KeepAsync("hang");
@@ -208,12 +208,10 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
         using (ActorsContext.Set("user", "ada")) await KeepAsync("of ada");
         using (ActorsContext.Set("user", "bob")) await ReplaceAsync("of bob");
 
-        using var other = ActorsContext.Set("tenant", "bolt");
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => ReplaceAsync("of bolt"));
         running.Ended.SetResult();
         await StopAsync(Job);
 
-        Assert.Contains("Put the tenant into the key", refused.Message, StringComparison.Ordinal);
+        using var asOperator = ActorsContext.Leave();
         Assert.Equal(["hang", "of bob"], Texts);
         var events = await node.Host.Client.Events.ReadAsync(new ReadFeed { Kind = "saga/sync", Prefix = _key, After = "" }, Cancel);
         Assert.Equal(

@@ -92,18 +92,6 @@ public sealed class KeyFailureTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_tenants_do_not_share_the_run_that_follows_one_without_a_tenant()
-    {
-        await StopAsync(await EnqueueAsync(new Sync("fail")));
-        using (ActorsContext.Set("tenant", "acme")) await EnqueueAsync(new Sync("of acme"), Hour);
-        using var other = ActorsContext.Set("tenant", "bolt");
-
-        var refused = await Assert.ThrowsAsync<ActorsException>(() => EnqueueAsync(new Sync("of bolt")));
-
-        Assert.Equal(ActorsErrorCode.SagaInputDiffers, refused.Code);
-    }
-
-    [Fact]
     public async Task The_rate_counts_a_run_that_another_follows()
     {
         await EnqueueAsync(new Sync("hang"));

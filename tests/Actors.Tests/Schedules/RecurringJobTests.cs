@@ -109,15 +109,14 @@ public sealed class RecurringJobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_schedule_that_is_put_without_its_tenant_outlasts_the_tenant()
+    public async Task A_schedule_that_is_put_again_without_its_tenant_is_removed_with_the_tenant()
     {
         using (ActorsContext.Set("tenant", "acme")) await Schedules.PutAsync("shared", Rare, Cancel);
         await Schedules.PutAsync("shared", Rare, Cancel);
 
         await _host.Client.StopAndPurgeAsync("tenant:acme", cancellationToken: Cancel);
 
-        Assert.Null((await Schedules.DescribeAsync("shared", Cancel))!.Context);
-        Assert.True(Logged("The schedule 'shared' had the context"));
+        Assert.Null(await Schedules.DescribeAsync("shared", Cancel));
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class ScheduledJobTests : IAsyncLifetime
         await _host.AdvanceAsync(Hour * 2);
         await Eventually.StepAsync(() => _runs.Count == 2, () => _host.AdvanceAsync(TimeSpan.FromSeconds(10)));
         await _host.SettleAsync(cancellationToken: Cancel);
-        using (ActorsContext.Set("tenant", "operator")) await Schedules.ActAsync("digest", new ActOnSchedule(ScheduleVerb.Run), Cancel);
+        using (ActorsContext.Set("user", "operator")) await Schedules.ActAsync("digest", new ActOnSchedule(ScheduleVerb.Run), Cancel);
         await _host.SettleAsync(cancellationToken: Cancel);
 
         var requested = (await Schedules.DescribeAsync("digest", Cancel))!.Runs[0];

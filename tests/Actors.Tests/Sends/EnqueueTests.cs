@@ -64,12 +64,12 @@ public sealed class EnqueueTests(EnqueueTests.Node node) : IClassFixture<Enqueue
     {
         using (ActorsContext.Set("tenant", "acme")) await PrintAsync("shared", new Print { Id = "shared-job" });
 
-        using (ActorsContext.Set("tenant", "globex")) await PrintAsync("shared", new Print { Id = "shared-job" });
+        using (ActorsContext.Set("tenant", "globex")) await PrintAsync("other", new Print { Id = "shared-job" });
 
-        var failure = Assert.Single(await SendsOf("shared")).Failure;
-        Assert.Equal("saga-id-taken", failure?.Code);
-        Assert.Contains("give each job its own id", failure!.Detail, StringComparison.Ordinal);
+        var failure = Assert.Single(await SendsOf("other")).Failure;
+        Assert.Equal("other-tenant", failure?.Code);
         Assert.Equal(["acme"], RunsOf("shared"));
+        Assert.Empty(RunsOf("other"));
     }
 
     [Theory]

@@ -42,7 +42,7 @@ internal static class Tickets
         bool HasPrefix(FeedEvent one) => one.Key.StartsWith(prefix, StringComparison.Ordinal);
     }
 
-    [Entity("tenant-ticket")]
+    [Entity("tenant-ticket", Shared = true)]
     internal sealed class Ticket : Entity<TicketState>, IHandle<Open>, IHandle<Mark>, IHandle<Remind>
     {
         public HandlerResult Handle(Open command) => Update(State)

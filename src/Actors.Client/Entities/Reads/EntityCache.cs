@@ -26,7 +26,7 @@ internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>>
     /// <summary>Whether a read would be answered without a load at the moment.</summary>
     internal bool Has(string type, string id, ReadRequirement requirement)
     {
-        if (requirement.IsLinearizable || !_copies.TryGetValue(new Key(type, id), out Copy? copy)) return false;
+        if (requirement.IsLinearizable || !_copies.TryGetValue(new Key(type, id, Tenants.Current), out Copy? copy)) return false;
         return requirement.Accepts(copy!.Entity, time.GetElapsedTime(copy.SentAt));
     }
 
@@ -35,7 +35,7 @@ internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>>
         string type, string id, ReadRequirement requirement, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        var key = new Key(type, id);
+        var key = new Key(type, id, Tenants.Current);
         if (_copies.TryGetValue(key, out Copy? cached) && Fits(cached!))
         {
             CacheInstruments.Hit();
@@ -92,7 +92,8 @@ internal sealed class EntityCache(Func<string, string, Task<EntityDescription?>>
 
     private static long BytesOf(string text) => BytesPerPart + ((long)sizeof(char) * text.Length);
 
-    private sealed record Key(string Type, string Id);
+    /// <summary>A load runs in the context of its reader, so only readers with the same tenant may share it or its copy.</summary>
+    private sealed record Key(string Type, string Id, string? Tenant);
 
     private sealed record Copy(EntityDescription? Entity, long SentAt);
 }

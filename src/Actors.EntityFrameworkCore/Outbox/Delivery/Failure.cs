@@ -33,8 +33,8 @@ internal sealed record Failure(string Code, string Detail)
 
     internal static Failure IdTakenInOtherContext { get; } = IdTaken with
     {
-        Detail = "A job or a saga of another context, such as another tenant's, has this id, so this message has started nothing. "
-            + "Drop it, and put the tenant into the id.",
+        Detail = "A job or a saga of another context, such as another user's, has this id, so this message has started nothing. "
+            + "Drop it, and give each its own id.",
     };
 
     internal static Failure ContextUnreadable { get; } = new(
@@ -54,7 +54,11 @@ internal sealed record Failure(string Code, string Detail)
     internal Exception? Thrown { get; init; }
 
     internal static Failure Of(Refusal refusal)
-        => new(Storable(refusal.Reason ?? WireNames.Of(refusal.Code)), Storable(refusal.Explanation));
+        => new(Storable(refusal.Reason ?? WireNames.Of(refusal.Code)), Storable(refusal.Explanation))
+        {
+            // Retries would hold up the owner's messages to the same target.
+            IsFinal = refusal.Code == ActorsErrorCode.OtherTenant,
+        };
 
     internal static Failure Final(Refusal refusal) => Of(refusal) with { IsFinal = true };
 

@@ -45,6 +45,7 @@ internal sealed partial class OutboxCourier(
     private bool MayDrop(OutboxMessage message, Failure failure)
     {
         if (!message.IsDroppable) return false;
+        if (failure.Code == WireNames.Of(ActorsErrorCode.OtherTenant)) return false;
         if (message.IsStart) return failure.Code == Failure.IdTaken.Code;
         if (failure.IsFinal) return true;
 
@@ -108,7 +109,7 @@ internal sealed partial class OutboxCourier(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The outbox message {MessageId} to {Target} was dropped, as its sender has allowed. But its id was used in another "
-            + "context. If that is another tenant's, the sender's own work has not run. Put the tenant into the id.")]
+            + "context. If that is another tenant's, the sender's own work has not run. Declare it with ActorsContext.SetTenant.")]
     private static partial void LogDroppedForOtherContext(ILogger logger, Guid messageId, string target);
 }
 

@@ -39,7 +39,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
         }
     }
 
-    /// <summary>No refusal is final. A job of another tenant, or a large one, is in the way only until it has run.</summary>
+    /// <summary>No refusal is final. A job with that id, or a large one, is in the way only until it has run.</summary>
     internal async Task<Failure?> EnqueueByKeyAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         var request = Messages.ReadJob(message).ToKeyed(NonceOf(message), RequestIdOf(message), DurableCommand.SendRetention);
@@ -65,6 +65,11 @@ internal sealed class SagaMessageSender(SagaClient sagas)
     internal async Task<Failure?> CancelAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         var saga = SagaOf(message);
+        if (message.Type == MessageType.CancelJob)
+        {
+            saga = saga.WithId((await saga.DescribeJobAsync(cancellationToken).ConfigureAwait(false)).Id);
+        }
+
         var reason = JsonSerializer.Deserialize<string>(message.Content.Body);
         var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = RequestIdOf(message), Reason = reason };
         try
@@ -82,7 +87,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
 
     private static string IdUsed(string noun)
         => $"A {noun} with this id has other input, or was purged, so this message has started nothing. "
-            + $"Drop it, and give each {noun} its own id. If tenants share the ids, put the tenant into them.";
+            + $"Drop it, and give each {noun} its own id.";
 
     private static long NonceOf(OutboxMessage message) => BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(message.Id.ToByteArray()));
 

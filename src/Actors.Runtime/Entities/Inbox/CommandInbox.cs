@@ -26,33 +26,59 @@ internal sealed partial class CommandInbox(
     // Null until the first undo, which most entities never get.
     private Undos? _undos;
 
-    internal static CommandReply Refuse(RequestIdReusedException exception)
-        => new CommandReply.Refused(EntityReceipts.RefuseReuse(exception.RequestId, exception.Receipt));
+    internal static CommandReply Refuse(CommandCall sent, RequestIdReusedException exception)
+        => new CommandReply.Refused(EntityReceipts.RefuseReuse(sent.RequestId!, exception.Receipt));
 
     /// <summary>Executes a valid call, or answers it as a repeat.</summary>
-    internal async Task<CommandReply> ExecuteAsync(CommandCall call)
+    internal async Task<CommandReply> ExecuteAsync(CommandCall sent)
     {
-        if (LegacyRequests.HasTwoIds(call))
-        {
-            if (await LegacyRequests.FindReceiptAsync(cell, call) is { } receipt) return EntityReceipts.Read(receipt);
-            call = await LegacyRequests.WithStoredUndoesAsync(cell, call);
-        }
-
-        if (_undos?.FindRunning(call.RequestId) is { } undo) await undo;
+        var tenant = ScopedRequests.TenantOf(sent);
+        var call = ScopedRequests.Scope(sent, tenant);
         try
         {
+            if (tenant is not null && LegacyTenantReceipts.MayExist(cell.Image.State))
+            {
+                if (await LegacyTenantReceipts.FindAsync(cell, sent, type) is { } bare) return EntityReceipts.Read(bare);
+            }
+
+            if (LegacyRequests.HasTwoIds(call))
+            {
+                if (await LegacyRequests.FindReceiptAsync(cell, call) is { } receipt) return EntityReceipts.Read(receipt);
+                call = await LegacyRequests.WithStoredUndoesAsync(cell, call);
+            }
+
+            if (_undos?.FindRunning(call.RequestId) is { } undo) await undo;
             if (call.HandledRefusal is { } handled) return await RefuseAsync(call with { RetriedCodes = [] }, handled);
             return await HandleAsync(call);
         }
         catch (RequestIdReusedException exception)
         {
-            return Refuse(exception);
+            return Refuse(sent, exception);
+        }
+        catch (OtherTenantException)
+        {
+            return await RefuseOtherTenantAsync(call);
         }
     }
 
     /// <summary>Commits a decision that no handler makes, such as an operator's action, unless its call is a repeat.</summary>
     /// <exception cref="RequestIdReusedException">The request id belongs to another request. Nothing was written.</exception>
-    internal Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide) => _commits.CommitAsync(call, decide);
+    internal Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide)
+        => _commits.CommitAsync(ScopedRequests.Scope(call, ScopedRequests.TenantOf(call)), decide);
+
+    /// <summary>
+    /// Refuses a call, unless an earlier attempt has deleted the caller's own entity before the other tenant took the id. The call's id is
+    /// scoped or unique, so its receipt is no other tenant's.
+    /// </summary>
+    private async Task<CommandReply> RefuseOtherTenantAsync(CommandCall call)
+    {
+        ActorsContext.Empty.Enter();
+        if (call.RequestId is null) await cell.ConfirmAsync();
+        else if (await cell.FindReceiptAsync(call.RequestId) is { } receipt && Fits(receipt)) return EntityReceipts.Read(receipt);
+        return new CommandReply.Refused(Tenants.OtherTenant);
+
+        bool Fits(StoredReceipt receipt) => CommandIdentities.Of(call, type, retention, EntityReceipts.Read).Fits(receipt);
+    }
 
     private async Task<CommandReply> HandleAsync(CommandCall call)
     {
@@ -92,7 +118,7 @@ internal sealed partial class CommandInbox(
                 .With("bytesMax", exception.BytesMax);
             return await RefuseAsync(call, tooLarge);
         }
-        catch (Exception exception) when (exception is not (RecordFaultException or RequestIdReusedException))
+        catch (Exception exception) when (exception is not (RecordFaultException or RequestIdReusedException or OtherTenantException))
         {
             // An earlier attempt may have been executed, and have left the state on which the handler throws. Its receipt answers then.
             var reply = await RefuseAsync(call, HandlerFailures.Refuse(call.Command, exception, type.HasSecrets(call.Command)));
@@ -125,7 +151,7 @@ internal sealed partial class CommandInbox(
         // Taken now, because the commands can be applied again in the flow of another one.
         var (caller, metadata) = (CalledBy.Current, Metadata.Current);
         var following = new FollowingCommands(
-            first, type, recordType, (call, command) => RequestOf(call, command, caller, metadata), retention);
+            first, type, recordType, (call, command) => RequestOf(call, command, caller, metadata), retention, metadata?.Context?.Tenant);
         try
         {
             var replies = await cell.ExecuteAsync(following.Execute);
@@ -146,6 +172,7 @@ internal sealed partial class CommandInbox(
             Id = key.Key,
             Command = command,
             Lifetime = type.Lifetime,
+            IsShared = type.IsShared,
             IfVersion = call.IfVersion,
             IfExists = call.IfExists,
             Fence = call.Fence,

@@ -15,20 +15,25 @@ namespace Actors.Entities;
 /// <param name="record">The type of its record.</param>
 /// <param name="requestOf">Makes the request for the machine.</param>
 /// <param name="retention">How long receipts are kept.</param>
+/// <param name="tenant">The caller's tenant, or null.</param>
 internal sealed class FollowingCommands(
     CommandCall first,
     EntityType type,
     RecordType<EntityState> record,
     Func<CommandCall, EntityCommand, EntityRequest> requestOf,
-    TimeSpan retention)
+    TimeSpan retention,
+    string? tenant)
 {
     internal Decision<EntityState, CommandReply[]> Execute(RecordImage<EntityState> image, Moment now)
     {
         List<Step> steps = [];
         HashSet<string?> ids = [first.RequestId];
         var length = 0;
-        foreach (var call in first.Following ?? [])
+        foreach (var sent in first.Following ?? [])
         {
+            if (!IsPlain(sent, image.State)) break;
+            var call = ScopedRequests.Scope(sent, tenant);
+
             // Sends have a limit, so they must be delivered between commands.
             if (length >= CommandCall.FollowingLengthMax || image.State?.Sends is not null) break;
             if (call.RequestId is not null && !ids.Add(call.RequestId)) break;
@@ -58,7 +63,6 @@ internal sealed class FollowingCommands(
 
     private Step? TryDecide(CommandCall call, RecordImage<EntityState> image, Moment now)
     {
-        if (!IsPlain(call)) return null;
         var identity = call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, EntityReceipts.Read);
         if (identity is { Others.IsEmpty: false }) return null;
         try
@@ -86,8 +90,10 @@ internal sealed class FollowingCommands(
     private static bool IsFromHandler(CommandReply reply)
         => reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
 
-    private static bool IsPlain(CommandCall call)
+    private bool IsPlain(CommandCall call, EntityState? entity)
     {
+        var isScoped = tenant is not null && call is { RequestId: not null, HasUniqueId: false };
+        if (isScoped && LegacyTenantReceipts.MayExist(entity)) return false;
         if (call.Undoes is not null || call.ReceiptRetention is not null) return false;
         if (LegacyRequests.HasTwoIds(call)) return false;
         return EntityRules.Validate(call) is null;

@@ -55,7 +55,7 @@ internal sealed class EntityQueryGrain(StoreListings store, EntityRegistry regis
         {
             try
             {
-                return await answer(type, plan);
+                return await answer(type, plan with { Entries = plan.Entries with { Viewer = registry.FindViewer(type.Kind) } });
             }
             catch (QueryRefusedException exception) when (exception.Refusal.Code == ActorsErrorCode.IndexBuilding)
             {

@@ -142,6 +142,7 @@ internal static class TimerMachine
             Id = id,
             Command = command,
             Lifetime = type.Lifetime,
+            IsShared = type.IsShared,
             Timer = timer,
             Metadata = Metadata.Of(trace, timer.Context),
             Targets = targets,

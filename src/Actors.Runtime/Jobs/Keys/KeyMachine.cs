@@ -21,10 +21,6 @@ internal static class KeyMachine
         if (job.IsFinal()) return Created(KeyRuns.Begin(context, job, run));
 
         var key = job.Job.Key!;
-        ActorsContext[] unfinished = [job.Context, key.Next?.Context ?? ActorsContext.Empty];
-        var hasOtherTenant = unfinished.Any(other => KeyContexts.AreOfTwoTenants(other, run.Context));
-        if (hasOtherTenant) return SagaDecisions.Refuse(context.Image, KeyContexts.OtherTenant);
-
         if (!key.HasBegun) return Merged(MergeWithCurrent(context, job, run, replaces), job.Context, run);
         if (replaces && KeyRuns.WaitsForRetry(job)) return Merged(KeyRuns.ReplaceRetry(context, job, run), job.Context, run);
         if (key.Next is not { } next) return Created(SetNext(context, job, run));

@@ -32,6 +32,9 @@ internal static class ChildAnswers
         };
     }
 
+    /// <summary>The id belongs to another tenant, so the step has started nothing.</summary>
+    internal static CommandReply RefuseId(Refusal refusal) => Refuse(WireNames.Of(refusal.Code), refusal.Detail);
+
     /// <summary>The child has no row, but that does not show that it has done nothing.</summary>
     internal static CommandReply MayBeLost(string definition, string id) => LeaveOpen(
         SagaErrorCodes.Restored,

@@ -17,9 +17,12 @@ internal static class SagaActionReceipts
         // Receipts can outlive their saga, so the id has its start time. It is hashed, because .NET callers can send any text.
         var id = RequestIdentity.HashOf($"{saga.StartedAt.UtcTicks}/{action.RequestId}", body: null);
 
+        // Only a saga without an owner gets the actions of several tenants.
+        var tenant = saga.Context.Tenant is null ? Tenants.Current : null;
+
         // The expected version is not compared: it differs when an action on many sagas is repeated.
         var identity = new RequestIdentity<MachineReply>(
-            id.ToString("N"),
+            Ownership.ScopeRequestId(id.ToString("N"), tenant),
             RequestIdentity.HashOf(NameOf(action), action.Input ?? action.Result, omitsNulls: true),
             DurableCommand.StepRetention,
             Write: _ => "{}",

@@ -8,7 +8,9 @@ using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Security;
+using Actors.Storage;
 using Actors.Upgrades;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
@@ -82,6 +84,11 @@ internal sealed class SagaGrain(
 
     private SagaReplies Replies => field ??= new SagaReplies(Key, Committer, registry, catalog);
 
+    private SignalReceiver Signals => field ??= new SignalReceiver(Committer, Driver, Starter, Replies, registry);
+
+    private KeyRouter Keys
+        => field ??= new KeyRouter(Key, Committer, Replies, GrainFactory, ServiceProvider.GetRequiredService<StoreListings>());
+
     private GrainDeadlocks Deadlocks => field ??= new GrainDeadlocks();
 
     private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
@@ -138,6 +145,9 @@ internal sealed class SagaGrain(
 
     public override async Task WakeAsync(CancellationToken cancellationToken)
     {
+        // The end of one tenant's job can lead to the pull of another's.
+        ActorsContext.Empty.Enter();
+
         // Only the pull of a job names a silo. The job's own calls must not pass that on.
         var puller = RequestContext.Get(IPlacementDirector.PlacementHintKey) as SiloAddress;
         RequestContext.Remove(IPlacementDirector.PlacementHintKey);
@@ -157,11 +167,12 @@ internal sealed class SagaGrain(
     }
 
     public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
-        => Starter.StartAsync(request, signal: null, child: null, cancellationToken);
+        => ServeAsync(() => Starter.StartAsync(request, signal: null, child: null, cancellationToken), Refuse);
 
     public async Task<KeyedJobReply> EnqueueAsync(EnqueueByKey request, CancellationToken cancellationToken)
     {
-        var reply = await Starter.EnqueueAsync(request, cancellationToken);
+        if (Keys.FindScoped() is { } scoped) return await scoped.EnqueueAsync(request, cancellationToken);
+        var reply = await ServeAsync(() => Starter.EnqueueAsync(request, cancellationToken), refusal => new() { Refusal = refusal });
 
         // A run that was replaced can have had a lock.
         _ = Duties.RunAsync();
@@ -169,105 +180,55 @@ internal sealed class SagaGrain(
         return reply;
     }
 
-    public async Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
-    {
-        var started = await Starter.StartAsync(start, signal, child: null, cancellationToken);
-        return started switch
-        {
-            SagaReply.Done { Created: false } => await SignalAsync(signal, remark: null),
+    public async Task<SagaReply> FindAsync(CancellationToken cancellationToken)
+        => await Keys.DescribeScopedAsync(cancellationToken) ?? await DescribeAsync(cancellationToken);
 
-            // The start's input only matters if there is no saga. A new version or an operator can have changed the saga's own input.
-            SagaReply.Refused { Refusal.Code: ActorsErrorCode.SagaInputDiffers }
-                => await SignalAsync(signal, "The signal came with a start that has other input than the saga."),
-            _ => started,
-        };
-    }
+    public Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
+        => ServeAsync(() => Signals.SignalOrStartAsync(signal, start, cancellationToken), Refuse);
 
-    public Task<SagaReply> DescribeAsync(CancellationToken cancellationToken) => Replies.DescribeAsync(withCalls: true, cancellationToken);
+    public Task<SagaReply> DescribeAsync(CancellationToken cancellationToken)
+        => ServeAsync(() => Replies.DescribeAsync(withCalls: true, cancellationToken), Refuse);
 
-    public async Task<SagaReply> ActAsync(ActOnSaga request, CancellationToken cancellationToken)
-    {
-        if (SagaRules.Validate(request) is { } refusal) return new SagaReply.Refused(refusal);
-        var reader = new SagaActionReader(Key.Key, Blueprint, targets);
-        var methods = new RunningMethods(Key.Key, Blueprint, transport.LimitsOf(Key)?.Abandoned);
-        var by = CalledBy.Current.Name;
-        var children = await RunningChildren.FindAsync(GrainFactory, request, Committer.Saga, cancellationToken);
-        var reply = await SagaActionReceipts.ExecuteOnceAsync(Committer, request, context =>
-        {
-            var (action, wrong) = reader.Read(request, context.Saga);
-            wrong = children.Refuse(request, context.Saga, context.KnownPlan) ?? methods.Refuse(request, context.Saga) ?? wrong;
-            return wrong is null ? SagaOperatorMachine.Act(context, action, by) : SagaDecisions.Refuse(context.Image, wrong);
-        });
-        if (reply is null) return await Replies.DescribeAsync(withCalls: false, cancellationToken);
+    public Task<SagaReply> ActAsync(ActOnSaga request, CancellationToken cancellationToken)
+        => ServeAsync(() => ActOnOwnAsync(request, cancellationToken), Refuse);
 
-        // Only a write fences the previous driver, so an activation that has not written must not execute the saga.
-        if (reply.HasWritten) Driver.Drive();
-        else await Committer.ConfirmAsync();
-        return Replies.Of(reply);
-    }
+    public Task<SagaReply> SignalAsync(SignalSaga request, CancellationToken cancellationToken)
+        => ServeAsync(() => Signals.SignalAsync(request, remark: null), Refuse);
 
-    public Task<SagaReply> SignalAsync(SignalSaga request, CancellationToken cancellationToken) => SignalAsync(request, remark: null);
+    public Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken)
+        => ServeAsync(() => AwaitOwnAsync(wait, cancellationToken), Refuse);
 
-    public async Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken)
-    {
-        using var waiter = WaitingGrain.Current is { } grain ? Deadlocks.BeginWait(grain) : null;
-        if (!IsOver)
-        {
-            var ended = Driver.NextEnd();
-            var awaited = waiter is null ? ended : Task.WhenAny(ended, waiter.Released);
-            using var caller = _drain!.AddWaiter();
-            await Driver.WakeForCallerAsync();
-            await WatchAsync(awaited, wait < WaitMax ? wait : WaitMax, cancellationToken);
-        }
-
-        RetireIfSpent();
-        var reply = await Replies.DescribeAsync(withCalls: false, cancellationToken);
-        return reply is SagaReply.Done { Saga.IsFinal: false } done ? done with { Deadlock = waiter?.Report() } : reply;
-    }
-
-    public async Task<SagaReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
-    {
-        var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Job?.Revision ?? saga?.Version ?? 0, cancellationToken);
-        RetireIfSpent();
-        if (change is not { } found) return null;
-        if (found.State is not { } state) return await Replies.RefuseMissingAsync(cancellationToken);
-        return new SagaReply.Done(Replies.Describe(state));
-    }
+    public Task<SagaReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken)
+        => ServeAsync(() => ObserveOwnAsync(request, cancellationToken), Refuse);
 
     public async Task<ImmutableArray<SagaHistoryEntry>?> HistoryAsync(CancellationToken cancellationToken)
-        => (await Replies.ReadAsync()).State?.History;
+        => (await ReadOwnAsync())?.History;
 
     public async Task<SagaPlan?> PlanAsync(CancellationToken cancellationToken)
     {
-        var image = await Replies.ReadAsync();
-        if (image.State is not { } saga || ClearingMachine.IsPurged(saga)) return null;
+        if (await ReadOwnAsync() is not { } saga || ClearingMachine.IsPurged(saga)) return null;
         return registry.PlanOf(saga) is { } plan ? PlanDescriptions.Of(saga, plan) : null;
     }
 
-    public async Task<CommandReply> AskChildAsync(ChildRequest request, CancellationToken cancellationToken)
-    {
-        var host = new ChildHost(
-            Key,
-            Committer,
-            registry,
-            catalog,
-            Driver,
-            Duties,
-            child => Starter.StartAsync(child.Start!, signal: null, child, cancellationToken),
-            action => ActAsync(action, cancellationToken));
-        var reply = await host.AskAsync(request, cancellationToken);
+    public Task<CommandReply> AskChildAsync(ChildRequest request, CancellationToken cancellationToken)
+        => ServeAsync(() => AskOwnChildAsync(request, cancellationToken), ChildAnswers.RefuseId);
 
-        // The next activation can be on a silo whose build reads the input.
-        if (reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.InvalidCommand }) Leave();
-        return reply;
+    // Locks are shared, so these four calls also come from the sagas and holders of other tenants.
+    public async Task AskAgainAsync(CancellationToken cancellationToken)
+    {
+        ActorsContext.Empty.Enter();
+        await Driver.NotifyAsync();
     }
 
-    public Task AskAgainAsync(CancellationToken cancellationToken) => Driver.NotifyAsync();
-
-    public async Task<SagaWaits?> FindWaitsAsync(CancellationToken cancellationToken) => SagaWaits.Of((await Replies.ReadAsync()).State);
+    public async Task<SagaWaits?> FindWaitsAsync(CancellationToken cancellationToken)
+    {
+        ActorsContext.Empty.Enter();
+        return SagaWaits.Of((await Replies.ReadAsync()).State);
+    }
 
     public async Task<bool> NotifyAsync(string claimId, CancellationToken cancellationToken)
     {
+        ActorsContext.Empty.Enter();
         var image = await Replies.ReadAsync();
         if (image.State is not { } saga) return false;
         if (SagaHolds.Live(saga).FirstOrDefault(one => one.Claim.Id == claimId) is not { } hold) return false;
@@ -277,6 +238,7 @@ internal sealed class SagaGrain(
 
     public async Task<Refusal?> LoseAsync(string claimId, string reason, CancellationToken cancellationToken)
     {
+        ActorsContext.Empty.Enter();
         var by = CalledBy.Current.Name;
         var children = await RunningChildren.FindAsync(GrainFactory, Committer.Saga, cancellationToken);
         return await Driver.HaltAsync(context => children.RefuseBreak(context.Saga, claimId) is { } refusal
@@ -316,6 +278,76 @@ internal sealed class SagaGrain(
 
     public void Deactivate() => Leave();
 
+    private static SagaReply Refuse(Refusal refusal) => new SagaReply.Refused(refusal);
+
+    private async Task<SagaState?> ReadOwnAsync()
+        => (await ServeAsync(Replies.ReadAsync, refusal => throw new ActorsException(refusal))).State;
+
+    private async Task<SagaReply> ActOnOwnAsync(ActOnSaga request, CancellationToken cancellationToken)
+    {
+        if (SagaRules.Validate(request) is { } refusal) return new SagaReply.Refused(refusal);
+        var reader = new SagaActionReader(Key.Key, Blueprint, targets);
+        var methods = new RunningMethods(Key.Key, Blueprint, transport.LimitsOf(Key)?.Abandoned);
+        var by = CalledBy.Current.Name;
+        var children = await RunningChildren.FindAsync(GrainFactory, request, Committer.Saga, cancellationToken);
+        var reply = await SagaActionReceipts.ExecuteOnceAsync(Committer, request, context =>
+        {
+            var (action, wrong) = reader.Read(request, context.Saga);
+            wrong = children.Refuse(request, context.Saga, context.KnownPlan) ?? methods.Refuse(request, context.Saga) ?? wrong;
+            return wrong is null ? SagaOperatorMachine.Act(context, action, by) : SagaDecisions.Refuse(context.Image, wrong);
+        });
+        if (reply is null) return await Replies.DescribeAsync(withCalls: false, cancellationToken);
+
+        // Only a write fences the previous driver, so an activation that has not written must not execute the saga.
+        if (reply.HasWritten) Driver.Drive();
+        else await Committer.ConfirmAsync();
+        return Replies.Of(reply);
+    }
+
+    private async Task<SagaReply> AwaitOwnAsync(TimeSpan wait, CancellationToken cancellationToken)
+    {
+        using var waiter = WaitingGrain.Current is { } grain ? Deadlocks.BeginWait(grain) : null;
+        if (!IsOver)
+        {
+            var ended = Driver.NextEnd();
+            var awaited = waiter is null ? ended : Task.WhenAny(ended, waiter.Released);
+            using var caller = _drain!.AddWaiter();
+            await Driver.WakeForCallerAsync();
+            await WatchAsync(awaited, wait < WaitMax ? wait : WaitMax, cancellationToken);
+        }
+
+        RetireIfSpent();
+        var reply = await Replies.DescribeAsync(withCalls: false, cancellationToken);
+        return reply is SagaReply.Done { Saga.IsFinal: false } done ? done with { Deadlock = waiter?.Report() } : reply;
+    }
+
+    private async Task<SagaReply?> ObserveOwnAsync(ObserveRecord request, CancellationToken cancellationToken)
+    {
+        var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Job?.Revision ?? saga?.Version ?? 0, cancellationToken);
+        RetireIfSpent();
+        if (change is not { } found) return null;
+        if (found.State is not { } state) return await Replies.RefuseMissingAsync(cancellationToken);
+        return new SagaReply.Done(Replies.Describe(state));
+    }
+
+    private async Task<CommandReply> AskOwnChildAsync(ChildRequest request, CancellationToken cancellationToken)
+    {
+        var host = new ChildHost(
+            Key,
+            Committer,
+            registry,
+            catalog,
+            Driver,
+            Duties,
+            child => Starter.StartAsync(child.Start!, signal: null, child, cancellationToken),
+            action => ActOnOwnAsync(action, cancellationToken));
+        var reply = await host.AskAsync(request, cancellationToken);
+
+        // The next activation can be on a silo whose build reads the input.
+        if (reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.InvalidCommand }) Leave();
+        return reply;
+    }
+
     private void BecomeJob()
         => Committer.Turn ??= new JobTurn(Key.Key, registry.Jobs.Find(Definition), jobLimiters, OnQueued, () => IsLeaving);
 
@@ -324,27 +356,6 @@ internal sealed class SagaGrain(
     {
         if (HasKey) RetireIfSpent();
         else LeaveIfUnobserved();
-    }
-
-    private async Task<SagaReply> SignalAsync(SignalSaga request, string? remark)
-    {
-        var blueprint = Blueprint;
-        var eventHash = request.IsEvent ? SagaState.HashOf(request.Payload) : request.Send;
-        if (blueprint is not null)
-        {
-            var sent = request.IsEvent ? blueprint.PayloadOfEvent(request.Name, request.Payload) : request.Payload;
-            var (payload, refusal) = blueprint.ReadSignal(request.Name, sent);
-            if (refusal is not null) return new SagaReply.Refused(refusal);
-            request = request with { Payload = SagaRepeats.PayloadOf(Committer.Saga!, blueprint, request.Name, payload) };
-        }
-
-        var by = CalledBy.Current.Name;
-        var hadEnded = Committer.Saga?.IsFinal();
-        var reply = await Committer.CommitAsync(context => SagaSignalMachine.Signal(context, request, by, remark, eventHash));
-        Driver.OnSignal(request.Name);
-        if (reply.Action is not SagaAction.None || reply.Image.State?.IsFinal() != hadEnded) Driver.Drive();
-        else await Committer.ConfirmAsync();
-        return Replies.Of(reply);
     }
 
     private async Task RetireWhenEndedAsync()

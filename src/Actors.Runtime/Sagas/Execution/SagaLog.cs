@@ -162,7 +162,7 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The {Noun} '{Key}' belongs to the context {Owner}, so a call with its id in the context {Caller} has started nothing. "
-            + "If two tenants can choose the same id, put the tenant into it.")]
+            + "If they are two tenants, declare the tenant with ActorsContext.SetTenant.")]
     private partial void LogOtherContext(string noun, RecordKey key, string owner, string caller);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The progress of '{Key}' was not stored.")]

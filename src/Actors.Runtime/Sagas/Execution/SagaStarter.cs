@@ -52,7 +52,8 @@ internal sealed class SagaStarter(
         // A signal reaches the saga even if its start is refused for other input.
         var saga = reply.Image.State;
         var isAccepted = reply.Refusal is null || signal is not null;
-        if (reply.HasOtherContext && isAccepted) log.OtherContext(saga!, ActorsContext.Current);
+        var isOfOneTenant = saga?.Context.Tenant is { } owner && owner == start.Origin.Context?.Tenant;
+        if (reply.HasOtherContext && isAccepted && !isOfOneTenant) log.OtherContext(saga!, ActorsContext.Current);
         if (reply.Refusal is { } refusal) return new SagaReply.Refused(refusal);
 
         // The caller has also created the saga if an earlier attempt of its call did, whose reply was lost.

@@ -97,7 +97,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     {
         Dictionary<JobStatus, long> counts = [];
         var statuses = request.JobStatus is { } only ? [only] : JobIndex.Statuses;
-        if (request is { Tag: null, Code: null })
+        if (request is { Tag: null, Code: null } && Tenants.Current is null)
         {
             foreach (var status in statuses) counts[status] = await JobIndex.CountAsync(store, search.Query, status, cancellationToken);
         }

@@ -22,6 +22,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     // A list indexes the sagas that were stored without a start, and leaves a larger number to StartBackfill.
     private const int CatchUpReadsMax = 20;
 
+    private readonly string? _tenant = Tenants.Current;
     private IReadOnlyList<StoredRecord>? _unindexed;
 
     /// <summary>The kinds to read, in order, so that a million jobs do not hide ten sagas. Null: all that the request allows.</summary>
@@ -45,6 +46,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     /// <summary>Whether there are conditions besides <see cref="Query"/> and <see cref="Statuses"/>.</summary>
     internal bool FiltersRows
         => request is not { IsRetrying: false, Code: null, StartedFrom: null, StartedBefore: null }
+            || _tenant is not null
             || (request.Step is not null && (request.Tag is not null || !IsTaggedByStep));
 
     private bool HasTimes => request is not { StartedFrom: null, StartedBefore: null };
@@ -55,7 +57,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     private bool IsTaggedByStep => request is { Step: not null, Statuses: [SagaStatus.Stuck] };
 
     // The store finds rows by one tag only. The step's tag is used first, because few sagas are stuck at a step.
-    private string? Tag => IsTaggedByStep ? SagaFacets.TagOfStep(request.Step!) : UserTag ?? JobTag;
+    private string? Tag => IsTaggedByStep ? SagaFacets.TagOfStep(request.Step!) : UserTag ?? TenantTag ?? JobTag;
 
     // The other statuses of jobs are statuses of their rows.
     private string? JobTag => request.JobStatus is JobStatus.Scheduled or JobStatus.Running or JobStatus.Retrying
@@ -63,6 +65,8 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
         : null;
 
     private string? UserTag => request.Tag is { } tag ? SagaFacets.TagOfUser(tag) : null;
+
+    private string? TenantTag => _tenant is null ? null : SagaFacets.TagOfUser(Tenants.TagOf(_tenant));
 
     internal static ImmutableArray<string> NamesOf(ImmutableArray<SagaStatus> statuses)
         => [.. statuses.Distinct().Select(status => WireNames.Of(status))];
@@ -77,6 +81,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
         if (request.IsJob is { } isJob && row.Tags.Contains(JobIndex.Tag) != isJob) return null;
         if (request.JobStatus is { } status && !row.Tags.Contains(JobIndex.TagOf(status))) return null;
         var state = SagaState.Type.Read(row);
+        if (_tenant is not null && state.Context.Tenant != _tenant) return null;
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
         return (request.Step is null || state.Step == request.Step) && (!request.IsRetrying || state.IsRetrying()) ? state : null;

@@ -233,9 +233,7 @@ internal static class SagaMachine
         return length > TimeSpan.Zero ? now.Latest + length : now.Utc;
     }
 
-    /// <summary>
-    /// Another context is reported, and not refused. It can be another tenant, but also another user who repeats the same request.
-    /// </summary>
+    /// <summary>Another context is reported, and not refused, because it can be another user who repeats the same request.</summary>
     private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash, ActorsContext caller)
     {
         if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.SagaPurged);

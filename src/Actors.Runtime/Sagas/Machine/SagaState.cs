@@ -21,6 +21,7 @@ internal sealed record SagaState
     internal static RecordType<SagaState> Type { get; } = new()
     {
         Facets = SagaFacets.Of,
+        OwnerOf = saga => saga.Context.Tenant,
         FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
         SortKey = saga => SagaFacets.SortKeyOf(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,

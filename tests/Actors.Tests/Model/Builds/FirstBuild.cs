@@ -47,7 +47,7 @@ internal sealed class FirstBuild : Build
 
     private static Deposit DepositOf(string token) => new(token, 100, Level.Gold);
 
-    [Entity("account")]
+    [Entity("account", Shared = true)]
     [Indexed(nameof(AccountState.City), nameof(AccountState.Cents))]
     internal sealed class Account
         : Entity<AccountState>, IHandle<Deposit, Slip>, IHandle<Plan, bool>, IHandle<Remind, Slip>, IHandle<Move, bool>

@@ -47,7 +47,7 @@ internal sealed class SecondBuild : Build
 
     private static Credit CreditOf(string token) => new(token, 100, Tier.Premium);
 
-    [Entity("account")]
+    [Entity("account", Shared = true)]
     [Indexed(nameof(Books.City), nameof(Books.Holder))]
     [Indexed(nameof(Books.City), nameof(Books.Cents))]
     internal sealed class Account : Entity<Books>, IHandle<Credit, Slip>, IHandle<Plan, bool>, IHandle<Remind, Slip>, IHandle<Move, bool>

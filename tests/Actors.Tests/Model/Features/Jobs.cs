@@ -50,7 +50,7 @@ internal sealed class Jobs : Feature
         var job = _open[choice % _open.Count];
 
         // The context of the canceller must not reach the job or its events.
-        using var tenant = ActorsContext.Set("tenant", "operator");
+        using var user = ActorsContext.Set("user", "operator");
         await SaveAsync(books => books.CancelJob<Statement>(job.Id));
         job.MayBeCancelled = true;
         await World.SettleAsync();
@@ -80,7 +80,7 @@ internal sealed class Jobs : Feature
             var found = await Client.Jobs.Get<Statement>(job.Id).DescribeAsync();
             var runs = _runs.All.Where(run => run.Id == job.Id).ToList();
             var detail = $"{job.Id} is {found.Status}: {string.Join(", ", runs)}";
-            var ofEvents = events.Where(one => one.Key == job.Id).Select(one => one.Context.GetValueOrDefault("tenant"));
+            var ofEvents = events.Where(one => one.Key == job.Id).Select(one => one.Context.Tenant);
             var tenants = runs.Select(run => run.Tenant).Concat(ofEvents);
             World.Require(tenants.All(tenant => tenant == job.Tenant), "A job and its events have its tenant", detail);
             World.Require(runs.DistinctBy(run => run.Key).Count() <= 1, "A job has one key", detail);
@@ -109,7 +109,7 @@ internal sealed class Jobs : Feature
 
     internal sealed record OrderStatement(string Id, TimeSpan? Delay) : ICommand<Clerk>;
 
-    [Entity("clerk")]
+    [Entity("clerk", Shared = true)]
     internal sealed class Clerk : Entity<ClerkState>, IHandle<OrderStatement>
     {
         public HandlerResult Handle(OrderStatement command)

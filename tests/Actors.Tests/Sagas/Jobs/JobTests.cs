@@ -248,13 +248,13 @@ public sealed class JobTests(JobHost host)
     }
 
     [Fact]
-    public async Task A_schedule_that_another_tenant_replaces_is_reported()
+    public async Task A_schedule_that_another_context_replaces_is_reported()
     {
         var name = $"digest-{NewId()}";
         var digest = new Schedule(ScheduleTarget.Enqueue(new Letter())) { Cron = "0 0 29 2 *" };
-        foreach (var tenant in new[] { "acme", "acme", "globex" })
+        foreach (var company in new[] { "acme", "acme", "globex" })
         {
-            using (ActorsContext.Set("tenant", tenant)) await host.Host.Client.Schedules.PutAsync(name, digest, Cancel);
+            using (ActorsContext.Set("company", company)) await host.Host.Client.Schedules.PutAsync(name, digest, Cancel);
         }
 
         Assert.Single(host.Log.Entries, entry => entry.Text.Contains($"'{name}' had the context", StringComparison.Ordinal));

@@ -34,34 +34,34 @@ public sealed class OtherContextTests(JobHost host)
     public async Task A_signal_that_comes_with_a_start_reports_another_context(string text)
     {
         var saga = Sagas.Get<Onboard>(NewId());
-        using (ActorsContext.Set("tenant", "acme")) await Sagas.StartAsync<Onboard>(saga.Id, new Letter(), null, Cancel);
+        using (ActorsContext.Set("company", "acme")) await Sagas.StartAsync<Onboard>(saga.Id, new Letter(), null, Cancel);
 
-        using (ActorsContext.Set("tenant", "globex"))
+        using (ActorsContext.Set("company", "globex"))
         {
             await saga.SignalOrStartAsync("confirm", new Letter(), new Letter(text), null, Cancel);
         }
 
         var warning = Assert.Single(WarningsOf(saga.Id));
-        Assert.Contains("""{"tenant":"acme"}""", warning, StringComparison.Ordinal);
-        Assert.Contains("""{"tenant":"globex"}""", warning, StringComparison.Ordinal);
+        Assert.Contains("""{"company":"acme"}""", warning, StringComparison.Ordinal);
+        Assert.Contains("""{"company":"globex"}""", warning, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task An_enqueue_in_another_context_is_refused()
     {
         var options = new JobOptions { Id = NewId(), Delay = TimeSpan.FromDays(300) };
-        using (ActorsContext.Set("tenant", "acme")) await host.Jobs.EnqueueAsync(new Letter(), options, Cancel);
+        using (ActorsContext.Set("company", "acme")) await host.Jobs.EnqueueAsync(new Letter(), options, Cancel);
 
-        using var tenant = ActorsContext.Set("tenant", "globex");
+        using var company = ActorsContext.Set("company", "globex");
         var refused = await Assert.ThrowsAsync<ActorsException>(() => host.Jobs.EnqueueAsync(new Letter(), options, Cancel));
 
         Assert.Contains("another context", refused.Message, StringComparison.Ordinal);
         Assert.Single(WarningsOf(options.Id));
     }
 
-    private static async Task<SagaReply.Done> StartAsync(SagaHandle saga, string? tenant)
+    private static async Task<SagaReply.Done> StartAsync(SagaHandle saga, string? company)
     {
-        using var context = ActorsContext.Set("tenant", tenant);
+        using var context = ActorsContext.Set("company", company);
         var start = new StartSaga { Input = "{}" };
         return await saga.InvokeAsync((grain, attempt) => grain.StartAsync(start, attempt), Cancel);
     }

@@ -21,7 +21,7 @@ public sealed class StepContextTests(JobHost host)
             job = await host.EnqueueAsync(new Letter(), EnqueueNextAsync, new() { Delay = TimeSpan.FromDays(300) });
         }
 
-        using (ActorsContext.Set("tenant", "operator")) await job.RetryAsync(cancellationToken: Cancel);
+        using (ActorsContext.Set("user", "operator")) await job.RetryAsync(cancellationToken: Cancel);
         await StopAsync(job);
         await StopAsync(next!);
 
@@ -42,7 +42,7 @@ public sealed class StepContextTests(JobHost host)
         using (ActorsContext.Set("tenant", tenant)) saga = await sagas.StartAsync<Onboard>(NewId(), new Letter(), null, Cancel);
         await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Step == "confirm");
 
-        using (ActorsContext.Set("tenant", "operator")) await saga.CancelAsync(cancellationToken: Cancel);
+        using (ActorsContext.Set("user", "operator")) await saga.CancelAsync(cancellationToken: Cancel);
         await saga.WaitAsync(Eventually.DefaultTimeout, Cancel);
 
         Assert.Equal([$"create {tenant}", $"delete {tenant}"], host.Script.CallsOf(saga.Id));

@@ -1,0 +1,129 @@
+using Actors.Jobs;
+using Actors.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+using static Actors.Tests.Tenancy.Market;
+
+namespace Actors.Tests.Tenancy;
+
+public sealed class TenantKeyTests : MarketTest
+{
+    private const string Key = "invoice-17";
+
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private JobHandle Job => Client.Jobs.Get<Chore>(Key);
+
+    [Fact]
+    public async Task Each_tenant_replaces_only_its_own_job_through_every_door()
+    {
+        var doors = Enum.GetValues<KeyDoor>();
+        foreach (var door in doors)
+        {
+            foreach (var token in new[] { "acme-old", "bolt-old", "acme-new", "bolt-new" })
+            {
+                await As(token[..4], () => Calls.AssignAsync(door, $"{door}", token, Hour));
+            }
+        }
+
+        await Host.SettleAsync();
+        await RunDueAsync();
+
+        var expected = from door in doors from tenant in new[] { "acme", "bolt" } select new ChoreRun(tenant, $"{door}", $"{tenant}-new");
+        Assert.Equal(expected.OrderBy(run => $"{run}"), Market.Chores.OrderBy(run => $"{run}"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cancellation_hits_only_the_tenants_own_job(bool bySave)
+    {
+        await AssignAsync("acme");
+        await AssignAsync("bolt");
+
+        await As("bolt", () => bySave ? Calls.SaveAsync(db => db.CancelJob<Chore>(Key)) : Job.CancelAsync());
+        await As("core", () => Calls.SaveAsync(db => db.CancelJob<Chore>(Key)));
+        await Host.SettleAsync();
+        await RunDueAsync();
+
+        Assert.Equal([new ChoreRun("acme", Key, "acme")], Market.Chores);
+        Assert.False(await Calls.HasMessagesAsync());
+    }
+
+    [Fact]
+    public async Task A_tenant_knows_its_job_by_the_key_and_an_operator_by_key_and_tenant()
+    {
+        var handle = await As("acme", () => Client.Jobs.EnqueueAsync(new Chore("acme"), new() { Key = Key, Delay = Hour }));
+        await AssignAsync("bolt");
+
+        var own = Assert.Single((await As("acme", () => Client.Jobs.ListAsync(new() { Prefix = "invoice-" }))).Items);
+        var all = (await Client.Jobs.ListAsync(new() { Prefix = Key })).Items;
+
+        Assert.Equal((Key, Key, Key), (handle.Id, own.Id, own.Key));
+        Assert.Equal(["invoice-17~tenant:acme", "invoice-17~tenant:bolt"], all.Select(job => job.Id));
+        Assert.Equal("acme", (await handle.DescribeAsync()).Context.Tenant);
+        await RefusesAsync("bolt", () => Client.Jobs.Get<Chore>(all[0].Id).CancelAsync());
+    }
+
+    [Fact]
+    public async Task A_caller_without_a_tenant_reaches_the_only_job_of_a_key_and_is_refused_if_there_are_several()
+    {
+        await AssignAsync("acme");
+        Assert.Equal(JobStatus.Cancelled, (await Job.CancelAsync()).Status);
+
+        await AssignAsync("bolt");
+        await RefusesAsync(null, () => Job.CancelAsync());
+    }
+
+    [Theory]
+    [InlineData("acme")]
+    [InlineData(null)]
+    public async Task A_wait_finds_a_job_that_arrives_later(string? waiter)
+    {
+        using var deadline = new CancellationTokenSource(Eventually.DefaultTimeout);
+        var waiting = As(waiter, () => Job.WaitAsync(deadline.Token));
+
+        await As("acme", () => Calls.AssignAsync(KeyDoor.Outbox, Key, "acme", TimeSpan.Zero));
+        await Eventually.StepAsync(() => waiting.IsCompleted, () => Host.AdvanceAsync(TimeSpan.FromSeconds(waiter is null ? 1 : 0)));
+
+        Assert.Equal(JobStatus.Succeeded, (await waiting).Status);
+    }
+
+    [Fact]
+    public async Task The_longest_keys_of_the_longest_tenant_stay_apart()
+    {
+        using var tenant = ActorsContext.SetTenant(new string('€', 93));
+        string[] keys = [new('k', 512), $"{new string('k', 511)}2", new('k', 212)];
+
+        foreach (var key in keys) await Calls.AssignAsync(KeyDoor.Client, key, key, Hour);
+
+        foreach (var key in keys) Assert.Contains($"\"{key}\"", (await Client.Jobs.Get<Chore>(key).DescribeAsync()).Input);
+    }
+
+    [Fact]
+    public async Task A_key_cannot_name_a_tenant()
+    {
+        var refused = await Assert.ThrowsAsync<ActorsException>(() => Calls.AssignAsync(KeyDoor.Client, "k~tenant:acme", "bolt", Hour));
+
+        Assert.Equal(ActorsErrorCode.InvalidKey, refused.Code);
+    }
+
+    [Fact]
+    public async Task A_tenant_purges_its_job_by_the_key()
+    {
+        foreach (var tenant in new[] { "acme", "bolt" }) await AssignAsync(tenant);
+        await RunDueAsync();
+
+        await As("acme", () => Client.Sagas.Get("market-chore", Key).PurgeAsync());
+
+        Assert.True((await As("acme", () => Job.DescribeAsync())).IsPurged);
+        Assert.False((await As("bolt", () => Job.DescribeAsync())).IsPurged);
+    }
+
+    private Task AssignAsync(string tenant) => As(tenant, () => Calls.AssignAsync(KeyDoor.Client, Key, tenant, Hour));
+
+    private async Task RunDueAsync()
+    {
+        await Host.AdvanceAsync(Hour * 2);
+        await Host.SettleAsync();
+    }
+}

@@ -1,0 +1,156 @@
+using Actors.Entities;
+using Actors.Jobs;
+using Actors.Sagas;
+using Actors.Schedules;
+using Actors.Tests.Storage;
+using Actors.Tests.Support;
+using static Actors.Tests.Tenancy.Market;
+
+namespace Actors.Tests.Tenancy;
+
+public sealed class TenantListTestsInMemory : TenantListTests;
+
+public sealed class TenantListTestsOnSqlite : TenantListTests
+{
+    private readonly TempFolder _folder = new();
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    internal override void Configure(ActorsBuilder actors) => base.Configure(actors.UseSqlite(_folder.Combine("actors.db")));
+}
+
+[SecondTier]
+public sealed class TenantListTestsOnPostgres(SharedPostgres postgres) : TenantListTests
+{
+    private string[] _databases = [];
+
+    public override async ValueTask InitializeAsync()
+    {
+        _databases = [await postgres.CreateDatabaseAsync(Cancel), await postgres.CreateDatabaseAsync(Cancel)];
+        await base.InitializeAsync();
+    }
+
+    internal override void Configure(ActorsBuilder actors) => base.Configure(actors.UsePostgres(_databases[0]).UsePostgres(_databases[1]));
+}
+
+public abstract class TenantListTests : MarketTest
+{
+    private const string Customer = "customer:7";
+
+    private static readonly string?[] Creators = ["acme", "bolt", null];
+
+    [Fact]
+    public async Task Lists_and_queries_of_entities_leave_out_those_of_other_tenants()
+    {
+        await CreateEntitiesAsync();
+        var purses = new ListEntities { Type = "market-purse", Limit = 1 };
+        var query = Client.Entities.Query<Purse>().Where(purse => purse.Count >= 0);
+        await Eventually.HoldsAsync(async () => (await Client.Entities.ListTypesAsync()).All(type => type.Indexes.All(one => one.IsReady)));
+        string[] visible = ["of-", "of-bolt"];
+        Assert.Equal(3, await Client.Entities.CountAsync(purses));
+
+        using var bolt = ActorsContext.SetTenant("bolt");
+        foreach (var request in new[] { purses, purses with { Tag = Customer } })
+        {
+            Assert.Equal(visible, await Client.Entities.ListAllAsync(request).Select(purse => purse.Id).ToListAsync());
+            Assert.Equal(2, await Client.Entities.CountAsync(request));
+        }
+
+        Assert.Equal(visible, await query.ListAllAsync().Select(purse => purse.Id).ToListAsync());
+        Assert.Equal(2, (await query.CountAsync()).Count);
+        Assert.Equal(0, await Client.Entities.CountAsync(purses with { Tag = "tenant:acme" }));
+        Assert.Equal(1, await Client.Entities.CountAsync(new ListEntities { Type = "market-noticeboard" }));
+    }
+
+    [Fact]
+    public async Task Lists_of_sagas_jobs_and_schedules_have_only_the_tenants_own()
+    {
+        await CreateWorkAsync();
+
+        using var bolt = ActorsContext.SetTenant("bolt");
+        foreach (var tag in new[] { null, Customer })
+        {
+            var sagas = new ListSagas { Definition = "market-appeal", Tag = tag };
+            var newest = sagas with { Order = SagaOrder.StartedLast, IsSummary = true };
+            var jobs = new ListJobs { Status = JobStatus.Scheduled, Tag = tag };
+            Assert.Equal("of-bolt", Assert.Single((await Client.Sagas.ListAsync(sagas)).Items).Id);
+            Assert.Equal("of-bolt", Assert.Single((await Client.Sagas.ListAsync(newest)).Items).Id);
+            Assert.Equal("of-bolt", Assert.Single((await Client.Jobs.ListAsync(jobs)).Items).Id);
+            Assert.Equal("of-bolt", Assert.Single((await Client.Schedules.ListAsync(new ListSchedules { Tag = tag })).Items).Name);
+            Assert.Equal((1, 1), (await Client.Sagas.CountAsync(sagas), await Client.Jobs.CountAsync(jobs)));
+        }
+    }
+
+    [Fact]
+    public async Task The_removal_of_a_tenant_reaches_its_entities_and_leaves_shared_ones()
+    {
+        await CreateEntitiesAsync();
+        await CreateWorkAsync();
+
+        await RefusesAsync("bolt", () => Client.StopAndPurgeAsync("tenant:acme"));
+        var result = await Client.StopAndPurgeAsync("tenant:acme");
+
+        Assert.Equal((4, 0), (result.Purged, result.Unfinished));
+        Assert.Equal(["of-", "of-bolt"], await PursesAsync());
+        Assert.NotNull(await Client.Entities.Get<Noticeboard>("all").DescribeAsync());
+    }
+
+    [Fact]
+    public async Task A_tenants_purge_of_a_tag_leaves_what_another_tenant_has_under_it()
+    {
+        await CreateEntitiesAsync();
+        await CreateWorkAsync();
+
+        var result = await As("bolt", () => Client.StopAndPurgeAsync(Customer));
+
+        Assert.Equal((8, 0), (result.Purged, result.Unfinished));
+        Assert.Equal(["of-acme"], await PursesAsync());
+        Assert.Equal(SagaStatus.Running, (await Client.Sagas.Get<Appeal>("of-acme").DescribeAsync()).Status);
+        Assert.Equal(JobStatus.Scheduled, (await Client.Jobs.Get<Chore>("of-acme").DescribeAsync()).Status);
+        Assert.NotNull(await Client.Schedules.DescribeAsync("of-acme"));
+    }
+
+    [Fact]
+    public async Task Two_tenants_purge_their_own_sagas_with_one_filter_and_request_id()
+    {
+        await CreateWorkAsync();
+        foreach (var tenant in Creators) await Client.Sagas.Get<Appeal>($"of-{tenant}").TerminateAsync();
+        var filter = new ListSagas { Definition = "market-appeal" };
+
+        foreach (var tenant in new[] { "acme", "bolt" })
+        {
+            Assert.False((await Client.Sagas.Get<Appeal>($"of-{tenant}").DescribeAsync()).IsPurged);
+            Assert.Equal(1, (await As(tenant, () => Client.Sagas.PurgeAsync(filter, new() { RequestId = "1" }))).Purged);
+            Assert.True((await Client.Sagas.Get<Appeal>($"of-{tenant}").DescribeAsync()).IsPurged);
+        }
+    }
+
+    private ValueTask<List<string>> PursesAsync()
+        => Client.Entities.ListAllAsync(new ListEntities { Type = "market-purse" }).Select(purse => purse.Id).ToListAsync();
+
+    private async Task CreateEntitiesAsync()
+    {
+        foreach (var tenant in Creators)
+        {
+            await As(tenant, () => Client.Entities.Get<Purse>($"of-{tenant}").ExecuteAsync(new Label([Customer])));
+        }
+
+        await As("acme", () => Client.Entities.Get<Noticeboard>("all").ExecuteAsync(new Pin("acme", ["tenant:acme", Customer])));
+    }
+
+    private async Task CreateWorkAsync()
+    {
+        foreach (var tenant in Creators)
+        {
+            using var context = ActorsContext.SetTenant(tenant);
+            var (id, chore) = ($"of-{tenant}", new Chore("same"));
+            await Client.Sagas.StartAsync(id, new AppealInput("same"), [Customer]);
+            await Client.Jobs.EnqueueAsync(chore, new() { Id = id, Delay = TimeSpan.FromHours(1), Tags = [Customer] });
+            await Client.Schedules.PutAsync(id, new(ScheduleTarget.Enqueue(chore)) { Interval = TimeSpan.FromDays(1), Tags = [Customer] });
+        }
+    }
+}
