@@ -41,7 +41,7 @@ internal sealed record StoredKind(string Name)
     /// <summary>A tag that does not count against the limit of a user's tags.</summary>
     internal string? ExtraTag { get; init; }
 
-    /// <summary>How the tags begin by which <see cref="RecordQuery.Viewer"/> filters. One of them does not count against the limit.</summary>
+    /// <summary>How the tags begin by which <see cref="RecordQuery.Viewer"/> filters. One does not count against the limit.</summary>
     internal string? OwnerTag { get; init; }
 
     /// <summary>Whether its receipts have the <see cref="ReceiptMarks"/> by which a purge finds them.</summary>

@@ -167,6 +167,7 @@ public sealed class ActorsTestHost : IAsyncDisposable
 
     private async Task StartAsync()
     {
+        ActorsContext.Empty.Enter();
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions
         {
             ApplicationName = typeof(ActorsTestHost).Assembly.GetName().Name,

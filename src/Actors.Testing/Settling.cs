@@ -22,6 +22,8 @@ internal static class Settling
     /// <exception cref="TimeoutException">It still finds something. The message is what it has returned.</exception>
     internal static async Task UntilNoneAsync(Func<Task<string?>> find, TimeSpan? timeout, CancellationToken cancellationToken)
     {
+        // The test can be in a tenant's context, but it waits for the work of all.
+        ActorsContext.Empty.Enter();
         var limit = timeout ?? TimeoutDefault;
         var started = TimeProvider.System.GetTimestamp();
         while (await find().ConfigureAwait(false) is { } found)

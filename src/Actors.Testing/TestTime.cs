@@ -55,6 +55,9 @@ internal sealed class TestTime : IDisposable
             throw new InvalidOperationException("This host uses the TimeProvider that you have registered. Advance that one instead.");
         }
 
+        // The timers that the clock fires run in this flow, and serve all tenants.
+        ActorsContext.Empty.Enter();
+
         // What the application has left to do belongs to the time before the jump.
         var pending = new PendingWork([node], timeout: null, CancellationToken.None);
         await UntilNoneAsync(pending.DrainAsync).ConfigureAwait(false);

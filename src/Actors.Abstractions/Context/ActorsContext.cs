@@ -49,7 +49,7 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     /// <inheritdoc/>
     public int Count => _values.Count;
 
-    /// <summary>The tenant that <see cref="SetTenant"/> has declared, or null. It owns the records that are created in this context.</summary>
+    /// <summary>The tenant that <see cref="SetTenant"/> has declared, or null. It owns the records that this context creates.</summary>
     public string? Tenant
     {
         get

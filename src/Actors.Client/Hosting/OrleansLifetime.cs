@@ -135,6 +135,8 @@ internal sealed class OrleansLifetime(IServiceProvider services) : IDisposable
 
         async Task RunAsync()
         {
+            // The silo serves all tenants, whichever one the code has that starts the host.
+            ActorsContext.Empty.Enter();
             foreach (var step in hosted.OfType<StartupStep>()) await step.RunOnceAsync(cancellationToken).ConfigureAwait(false);
             await Orleans!.StartAsync(cancellationToken).ConfigureAwait(false);
             foreach (var step in _joinSteps) await step.RunAsync(cancellationToken).ConfigureAwait(false);

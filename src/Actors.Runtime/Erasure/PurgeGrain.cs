@@ -174,7 +174,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
     private TaggedWork WorkOf(TagProgress progress)
         => ActivatorUtilities.CreateInstance<TaggedWork>(ServiceProvider, new TagScope(progress.Tag, Cell.Image.State!.Tenant));
 
-    /// <summary>A filter selects what the tenant's list shows. A tag also reaches sagas without an owner, which can have its data.</summary>
+    /// <summary>A filter selects what the tenant's list shows. A tag also reaches sagas without an owner.</summary>
     private async Task<Page<SagaDescription>> ListRemainingAsync(PurgeState state)
     {
         if (state.Tagged is null) ActorsContext.Empty.WithTenant(state.Tenant).Enter();

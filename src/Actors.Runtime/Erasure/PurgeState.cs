@@ -10,7 +10,7 @@ internal sealed record PurgeState
 {
     internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 7 };
 
-    /// <summary>Release 0.4.0 would drop the children, 0.5.0 the tag, and 0.7.0 the tenant. It must be the first member of the row.</summary>
+    /// <summary>Release 0.4.0 would drop the children, 0.5.0 the tag, and 0.7.0 the tenant. It must be first in the row.</summary>
     [JsonPropertyOrder(-1)]
     public int? Format => this switch
     {

@@ -149,6 +149,14 @@ internal sealed class RecordCell<TState>(
         return snapshot.Receipt;
     }
 
+    /// <summary>Returns a receipt that was stored before this activation. It waits for no commit, and confirms nothing.</summary>
+    /// <exception cref="OtherTenantException">The record belongs to another tenant than the caller's.</exception>
+    public async Task<StoredReceipt?> FindEarlierReceiptAsync(string requestId)
+    {
+        type.RequireOwn(Image.State, Tenants.Current);
+        return (await store.AskAsync(one => one.ReadReceiptAsync(key, requestId, CancellationToken.None))).Receipt;
+    }
+
     /// <summary>Completes when this activation's attempt of the request has ended. Never fails.</summary>
     public async Task WhenSettledAsync(string requestId)
     {

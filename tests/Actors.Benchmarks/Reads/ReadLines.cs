@@ -9,7 +9,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Benchmarks.Reads;
 
-/// <summary>Cached reads against linearizable ones in .NET, and batches of commands against single ones over HTTP.</summary>
+/// <summary>Cached reads against linearizable ones, batches of commands against single ones, and what a tenant costs a command.</summary>
 internal static class ReadLines
 {
     private const int Rounds = 3;
@@ -33,7 +33,18 @@ internal static class ReadLines
         {
             await CompareAsync("commands in batches / single", callers, length, BatchAsync, SingleAsync);
             await CompareAsync("cached / linearizable reads", callers, length, Read(cached), Read(null));
+            await CompareAsync("commands with a tenant / with a user", callers, length, AddAs("tenant"), AddAs("user"));
+            await CompareAsync("commands with a tenant / without a context", callers, length, AddAs("tenant"), AddAs(name: null));
         }
+
+        // Each side has its own counters, which its first command creates.
+        Func<int, long, Task<int>> AddAs(string? name) => async (caller, call) =>
+        {
+            using var context = name is null ? null : ActorsContext.Set(name, $"number-{caller}");
+            var counter = cluster.Client.Entities.Get<Counter>($"{name}-{IdOf(caller, call % 10)}");
+            await counter.ExecuteAsync(new Counter.Add(1), cancellationToken: cancellationToken);
+            return 1;
+        };
 
         Func<int, long, Task<int>> Read(ReadOptions? options) => async (caller, call) =>
         {
@@ -82,7 +93,7 @@ internal static class ReadLines
         var rate = Side.Median([.. rounds.Select(round => round.Ours)]);
         var against = Side.Median([.. rounds.Select(round => round.Baseline)]);
         var ratio = Side.Median([.. rounds.Select(round => round.Ours / round.Baseline)]);
-        Console.WriteLine(FormattableString.Invariant($"| {name} | {callers} | {rate:N0} | {against:N0} | **{ratio:0.0}x** |"));
+        Console.WriteLine(FormattableString.Invariant($"| {name} | {callers} | {rate:N0} | {against:N0} | **{ratio:0.00}x** |"));
 
         // Unlike Phase, it keeps no latencies, which would cost more than a cached read.
         async Task<double> RateAsync(Func<int, long, Task<int>> send)

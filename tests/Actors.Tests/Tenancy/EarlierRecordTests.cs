@@ -49,7 +49,11 @@ public sealed class EarlierRecordTests : MarketTest
         var job = Client.Jobs.Get<Chore>("remind-7");
 
         var missing = await Assert.ThrowsAsync<ActorsException>(() => As("bolt", () => job.CancelAsync()));
-        foreach (var tenant in new[] { "acme", "bolt" }) await As(tenant, () => Calls.AssignAsync(KeyDoor.Client, "remind-7", tenant, Hour));
+        foreach (var tenant in new[] { "acme", "bolt" })
+        {
+            await As(tenant, () => Calls.AssignAsync(KeyDoor.Client, "remind-7", tenant, Hour));
+        }
+
         await Host.AdvanceAsync(Hour * 2);
         await Host.SettleAsync();
 

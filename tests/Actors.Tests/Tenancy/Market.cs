@@ -44,7 +44,8 @@ internal sealed class Market : IDisposable
     }
 
     [Entity("market-purse"), Indexed(nameof(Tokens.Count))]
-    internal sealed class Purse : Entity<Tokens>, IHandle<Drop, string>, IHandle<Label, bool>, IHandle<Discard, bool>, IHandle<Bequeath, bool>
+    internal sealed class Purse
+        : Entity<Tokens>, IHandle<Drop, string>, IHandle<Label, bool>, IHandle<Discard, bool>, IHandle<Bequeath, bool>
     {
         public HandlerResult<string> Handle(Drop command) => Update(State.With(command.Token), command.Token);
 
@@ -59,7 +60,8 @@ internal sealed class Market : IDisposable
     internal sealed class Noticeboard
         : Entity<Tokens>, IHandle<Pin, string>, IHandle<Forward, bool>, IHandle<Announce, bool>, IHandle<Assign, bool>
     {
-        public HandlerResult<string> Handle(Pin command) => Update(State.With(command.Token), command.Token).Tagged([.. command.Tags ?? []]);
+        public HandlerResult<string> Handle(Pin command)
+            => Update(State.With(command.Token), command.Token).Tagged([.. command.Tags ?? []]);
 
         public HandlerResult<bool> Handle(Forward command) => Update(State, true).Send(command.Purse, new Drop(command.Token));
 

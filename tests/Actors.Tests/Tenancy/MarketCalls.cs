@@ -38,7 +38,7 @@ internal sealed class MarketCalls(Market market, ActorsTestHost host)
         }
     }
 
-    /// <summary>Sends a token to a purse. A refusal reaches <see cref="Market.Refused"/>, at last by <see cref="IsUnderWayAsync"/>.</summary>
+    /// <summary>Sends a token to a purse. A refusal reaches <see cref="Market.Refused"/> by <see cref="IsUnderWayAsync"/>.</summary>
     internal async Task DropAsync(CommandDoor door, string purse, string token)
     {
         var drop = new Drop(token);

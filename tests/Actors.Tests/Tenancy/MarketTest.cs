@@ -43,7 +43,8 @@ public abstract class MarketTest : IAsyncLifetime
 
     internal virtual void Configure(ActorsBuilder actors) => Market.AddTo(actors);
 
-    internal Task DropAsync(string? tenant, string purse, string token) => As(tenant, () => Calls.DropAsync(CommandDoor.Client, purse, token));
+    internal Task DropAsync(string? tenant, string purse, string token)
+        => As(tenant, () => Calls.DropAsync(CommandDoor.Client, purse, token));
 
     internal Task<string[]> TokensAsync(string? tenant, string purse) => As(tenant, () => Calls.ReadAsync(ReadDoor.Client, purse));
 }

@@ -152,9 +152,10 @@ public sealed class OwnedEntityTests : MarketTest
     {
         var once = new ExecuteOptions { RequestId = "invoice-17" };
         using var acme = ActorsContext.SetTenant("acme");
-        await Client.Entities.Get<Purse>("1").ExecuteAsync(new Drop("one"), once);
+        var purse = Client.Entities.Get<Purse>("1");
+        await purse.ExecuteAsync(new Drop("one"), once);
 
-        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => Client.Entities.Get<Purse>("1").ExecuteAsync(new Drop("two"), once));
+        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => purse.ExecuteAsync(new Drop("two"), once));
 
         Assert.Equal(ActorsErrorCode.RequestIdReused, refused.Code);
         Assert.Contains("'invoice-17'", refused.Message);

@@ -167,6 +167,21 @@ public sealed class OwnedWorkTests : MarketTest
     }
 
     [Fact]
+    public async Task A_host_that_is_started_and_settled_in_one_tenant_serves_the_others()
+    {
+        await As("bolt", () => Client.Schedules.PutAsync("daily", Daily));
+        using var acme = ActorsContext.SetTenant("acme");
+
+        await Host.RestartAsync();
+        await As("bolt", () => Calls.DropAsync(CommandDoor.Subscriber, "1", "of-bolt"));
+        await Host.AdvanceAsync(TimeSpan.FromHours(25));
+        await Host.SettleAsync();
+
+        Assert.Equal(["of-bolt"], await TokensAsync("bolt", "1"));
+        Assert.Equal("bolt", Assert.Single(Market.Chores).Tenant);
+    }
+
+    [Fact]
     public async Task Tenants_exclude_each_other_with_one_lock()
     {
         await using var held = await As("acme", () => Client.Locks.AcquireAsync("printer"));

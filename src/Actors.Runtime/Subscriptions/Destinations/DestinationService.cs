@@ -28,6 +28,8 @@ internal sealed class DestinationService(
     /// <summary>Stops what has changed or was deleted, and starts what does not run. A changed subscription starts again when the old host has ended.</summary>
     private async Task UpdateAsync(CancellationToken stopping)
     {
+        // The code that has started the host can have had a tenant.
+        ActorsContext.Empty.Enter();
         var subscriptions = await ListAsync(stopping).ConfigureAwait(false);
         foreach (var (name, host) in _hosts)
         {

@@ -146,7 +146,8 @@ internal sealed class CollidingTenants : Feature
         var id = IdOf("work", account);
         var (saga, job, chore) = (Client.Sagas.Get<Appeal>(id), Client.Jobs.Get<Chore>(id), new Chore("same"));
         var schedule = new Schedule(ScheduleTarget.Enqueue(chore)) { Interval = TimeSpan.FromDays(3650) };
-        Func<Task>[] ofSaga = [() => saga.DescribeAsync(), () => saga.HistoryAsync(), () => saga.SignalAsync("decided", new Verdict("yes"))];
+        var verdict = new Verdict("yes");
+        Func<Task>[] ofSaga = [() => saga.DescribeAsync(), () => saga.HistoryAsync(), () => saga.SignalAsync("decided", verdict)];
         Func<Task>[] ofJob = [() => job.DescribeAsync(), () => Calls.SendAsync(HttpMethod.Get, $"jobs/market-chore/{id}")];
         Func<Task>[] ofSchedule = [() => Client.Schedules.DescribeAsync(id), () => Client.Schedules.ActAsync(id, new(ScheduleVerb.Pause))];
         return (kind % 3) switch
