@@ -18,7 +18,7 @@ public sealed class EarlierRecordTests : MarketTest
     [InlineData(new[] { "customer:7" }, true)]
     public async Task An_entity_belongs_to_the_only_tenant_of_its_tags(string[] tags, bool isOpen)
     {
-        await Client.Entities.Get<Purse>("1").ExecuteAsync(new Label(tags));
+        await Client.Entities.Get<Purse>("1").ExecuteAsync(new Label(tags), cancellationToken: Cancel);
         await DropAsync("acme", "1", "of-acme");
 
         var isRefused = await As("bolt", () => MarketCalls.IsRefusedAsync(() => Calls.ReadAsync(ReadDoor.Client, "1")));
@@ -32,7 +32,7 @@ public sealed class EarlierRecordTests : MarketTest
     public async Task A_bare_receipt_answers_its_repeat_and_blocks_no_other_request()
     {
         var (purse, once) = (Client.Entities.Get<Purse>("1"), new ExecuteOptions { RequestId = "invoice-17" });
-        await purse.ExecuteAsync(new Drop("of-acme"), once);
+        await purse.ExecuteAsync(new Drop("of-acme"), once, Cancel);
         BatchCommand[] batch = [BatchCommand.For("1", new Label([])), BatchCommand.For("1", new Drop("of-acme"), once)];
 
         await As("acme", () => purse.ExecuteAsync(new Drop("of-acme"), once));
@@ -55,7 +55,7 @@ public sealed class EarlierRecordTests : MarketTest
         }
 
         await Host.AdvanceAsync(Hour * 2);
-        await Host.SettleAsync();
+        await Host.SettleAsync(cancellationToken: Cancel);
 
         Assert.Equal(ActorsErrorCode.NotFound, missing.Code);
         Assert.Equal(["acme", "bolt"], Market.Chores.Where(run => run.Id == "remind-7").Select(run => run.Token).Order());
@@ -76,10 +76,10 @@ public sealed class EarlierRecordTests : MarketTest
     {
         using (Metadata.Parse("""{"context":{"tenantId":"acme"}}""")!.Context!.EnterScope())
         {
-            await Client.Sagas.StartAsync("1", new TopUpInput("purse", "of-acme"));
+            await Client.Sagas.StartAsync("1", new TopUpInput("purse", "of-acme"), cancellationToken: Cancel);
         }
 
-        await Host.SettleAsync();
+        await Host.SettleAsync(cancellationToken: Cancel);
 
         await RefusesAsync("bolt", () => Client.Sagas.Get<TopUp>("1").DescribeAsync());
         await RefusesAsync("bolt", () => Calls.ReadAsync(ReadDoor.Client, "purse"));

@@ -13,7 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Tests.Tenancy;
 
 /// <summary>An application with tenants. Each of its effects is a token, which begins with the name of its tenant.</summary>
-internal sealed class Market : IDisposable
+internal sealed class Market
 {
     internal const string TenantHeader = "Market-Tenant";
 
@@ -26,7 +26,7 @@ internal sealed class Market : IDisposable
 
     private string ConnectionString => $"Data Source={Path.Combine(_folder.FullName, "market.db")};Pooling=False";
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    internal void CleanUp() => _folder.Delete(recursive: true);
 
     internal void AddTo(ActorsBuilder actors)
     {

@@ -18,7 +18,7 @@ public abstract class MarketTest : IAsyncLifetime
     public virtual async ValueTask DisposeAsync()
     {
         await Host.DisposeAsync();
-        Market.Dispose();
+        Market.CleanUp();
         GC.SuppressFinalize(this);
     }
 

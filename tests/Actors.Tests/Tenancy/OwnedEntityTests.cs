@@ -16,7 +16,7 @@ public sealed class OwnedEntityTests : MarketTest
             foreach (var tenant in new[] { "bolt", "acme" }) await As(tenant, () => Calls.DropAsync(door, "1", $"{tenant}-{door}"));
         }
 
-        await Host.SettleAsync();
+        await Host.SettleAsync(cancellationToken: Cancel);
         foreach (var door in doors) await Eventually.HoldsAsync(async () => !await Calls.IsUnderWayAsync(door, $"bolt-{door}"));
 
         Assert.Equal(doors.Select(door => $"acme-{door}").Append("first").Order(), (await TokensAsync("acme", "1")).Order());
@@ -117,7 +117,7 @@ public sealed class OwnedEntityTests : MarketTest
         await As("acme", () => purse.ExecuteAsync(new Label(tags)));
         await RefusesAsync("acme", () => purse.ExecuteAsync(new Label(["tenant:bolt"])));
 
-        Assert.Equal(tags, (await Client.Entities.DescribeAsync("market-purse", "1"))!.Tags);
+        Assert.Equal(tags, (await Client.Entities.DescribeAsync("market-purse", "1", Cancel))!.Tags);
     }
 
     [Theory]
@@ -135,7 +135,7 @@ public sealed class OwnedEntityTests : MarketTest
             }
         }
 
-        Assert.Equal(4, (await Client.Entities.Get<Noticeboard>("all").DescribeAsync())!.State.Count);
+        Assert.Equal(4, (await Client.Entities.Get<Noticeboard>("all").DescribeAsync(Cancel))!.State.Count);
 
         async Task<Executed[]> PinInBatchAsync()
         {
@@ -153,9 +153,9 @@ public sealed class OwnedEntityTests : MarketTest
         var once = new ExecuteOptions { RequestId = "invoice-17" };
         using var acme = ActorsContext.SetTenant("acme");
         var purse = Client.Entities.Get<Purse>("1");
-        await purse.ExecuteAsync(new Drop("one"), once);
+        await purse.ExecuteAsync(new Drop("one"), once, Cancel);
 
-        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => purse.ExecuteAsync(new Drop("two"), once));
+        var refused = await Assert.ThrowsAsync<EntityRefusedException>(() => purse.ExecuteAsync(new Drop("two"), once, Cancel));
 
         Assert.Equal(ActorsErrorCode.RequestIdReused, refused.Code);
         Assert.Contains("'invoice-17'", refused.Message);

@@ -20,7 +20,7 @@ public sealed class OwnedWorkTests : MarketTest
     public async Task Another_tenant_cannot_reach_a_saga()
     {
         var saga = await As("acme", () => Client.Sagas.StartAsync("1", Same));
-        var before = await saga.DescribeAsync();
+        var before = await saga.DescribeAsync(Cancel);
         Func<Task>[] calls =
         [
             () => Client.Sagas.StartAsync("1", Same),
@@ -52,9 +52,9 @@ public sealed class OwnedWorkTests : MarketTest
 
         var parent = await As("bolt", () => Client.Sagas.StartAsync("2", new PetitionInput("1")));
 
-        var failed = await Assert.ThrowsAsync<SagaFailedException>(() => parent.ResultAsync().WaitAsync(Eventually.DefaultTimeout));
+        var failed = await Assert.ThrowsAsync<SagaFailedException>(() => parent.ResultAsync(Cancel).WaitAsync(Eventually.DefaultTimeout));
         Assert.Equal((SagaStatus.Compensated, "other-tenant"), (failed.Saga.Status, failed.Saga.Error!.Code));
-        Assert.Equal(SagaStatus.Running, (await own.DescribeAsync()).Status);
+        Assert.Equal(SagaStatus.Running, (await own.DescribeAsync(Cancel)).Status);
     }
 
     [Fact]
@@ -94,11 +94,11 @@ public sealed class OwnedWorkTests : MarketTest
         }));
         await As("acme", () => Calls.SaveAsync(db => db.SignalSaga<Appeal>("1", Appeal.Decided, new Verdict("acme"))));
 
-        await Client.Sagas.Get<Appeal>("1").ResultAsync().WaitAsync(Eventually.DefaultTimeout);
-        await Host.SettleAsync();
-        var failed = await Host.Services.GetRequiredService<Outbox<MarketDb>>().ListFailedAsync();
+        await Client.Sagas.Get<Appeal>("1").ResultAsync(Cancel).WaitAsync(Eventually.DefaultTimeout);
+        await Host.SettleAsync(cancellationToken: Cancel);
+        var failed = await Host.Services.GetRequiredService<Outbox<MarketDb>>().ListFailedAsync(cancellationToken: Cancel);
         Assert.Equal(Enumerable.Repeat("other-tenant", 5), failed.Select(message => message.ErrorCode));
-        Assert.Equal(JobStatus.Scheduled, (await Client.Jobs.Get<Chore>("1").DescribeAsync()).Status);
+        Assert.Equal(JobStatus.Scheduled, (await Client.Jobs.Get<Chore>("1").DescribeAsync(Cancel)).Status);
     }
 
     [Fact]
@@ -123,25 +123,25 @@ public sealed class OwnedWorkTests : MarketTest
     public async Task A_put_neither_takes_a_schedule_from_its_owner_nor_gives_it_one()
     {
         await As("acme", () => Client.Schedules.PutAsync("own", Daily));
-        await Client.Schedules.PutAsync("common", Daily);
+        await Client.Schedules.PutAsync("common", Daily, cancellationToken: Cancel);
 
-        var edited = await Client.Schedules.PutAsync("own", Daily with { Interval = TimeSpan.FromDays(2) });
+        var edited = await Client.Schedules.PutAsync("own", Daily with { Interval = TimeSpan.FromDays(2) }, cancellationToken: Cancel);
         await RefusesAsync("bolt", () => Client.Schedules.PutAsync("common", Daily));
 
         Assert.Equal("acme", edited.Context!.Tenant);
-        Assert.Null((await Client.Schedules.DescribeAsync("common"))!.Context);
+        Assert.Null((await Client.Schedules.DescribeAsync("common", Cancel))!.Context);
     }
 
     [Fact]
     public async Task Two_tenants_use_one_request_id_on_a_schedule_without_an_owner()
     {
-        await Client.Schedules.PutAsync("common", Daily with { AllowsOverlap = true });
+        await Client.Schedules.PutAsync("common", Daily with { AllowsOverlap = true }, cancellationToken: Cancel);
         var run = new ActOnSchedule(ScheduleVerb.Run) { RequestId = "run-1" };
 
         foreach (var tenant in new[] { "acme", "bolt", "acme" })
         {
             await As(tenant, () => Client.Schedules.ActAsync("common", run));
-            await Host.SettleAsync();
+            await Host.SettleAsync(cancellationToken: Cancel);
         }
 
         Assert.Equal(2, Market.Chores.Count);
@@ -175,7 +175,7 @@ public sealed class OwnedWorkTests : MarketTest
         await Host.RestartAsync();
         await As("bolt", () => Calls.DropAsync(CommandDoor.Subscriber, "1", "of-bolt"));
         await Host.AdvanceAsync(TimeSpan.FromHours(25));
-        await Host.SettleAsync();
+        await Host.SettleAsync(cancellationToken: Cancel);
 
         Assert.Equal(["of-bolt"], await TokensAsync("bolt", "1"));
         Assert.Equal("bolt", Assert.Single(Market.Chores).Tenant);

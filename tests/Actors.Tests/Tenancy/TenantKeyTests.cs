@@ -25,7 +25,7 @@ public sealed class TenantKeyTests : MarketTest
             }
         }
 
-        await Host.SettleAsync();
+        await Host.SettleAsync(cancellationToken: Cancel);
         await RunDueAsync();
 
         var expected = from door in doors from tenant in new[] { "acme", "bolt" } select new ChoreRun(tenant, $"{door}", $"{tenant}-new");
@@ -42,7 +42,7 @@ public sealed class TenantKeyTests : MarketTest
 
         await As("bolt", () => bySave ? Calls.SaveAsync(db => db.CancelJob<Chore>(Key)) : Job.CancelAsync());
         await As("core", () => Calls.SaveAsync(db => db.CancelJob<Chore>(Key)));
-        await Host.SettleAsync();
+        await Host.SettleAsync(cancellationToken: Cancel);
         await RunDueAsync();
 
         Assert.Equal([new ChoreRun("acme", Key, "acme")], Market.Chores);
@@ -56,11 +56,11 @@ public sealed class TenantKeyTests : MarketTest
         await AssignAsync("bolt");
 
         var own = Assert.Single((await As("acme", () => Client.Jobs.ListAsync(new() { Prefix = "invoice-" }))).Items);
-        var all = (await Client.Jobs.ListAsync(new() { Prefix = Key })).Items;
+        var all = (await Client.Jobs.ListAsync(new() { Prefix = Key }, Cancel)).Items;
 
         Assert.Equal((Key, Key, Key), (handle.Id, own.Id, own.Key));
         Assert.Equal(["invoice-17~tenant:acme", "invoice-17~tenant:bolt"], all.Select(job => job.Id));
-        Assert.Equal("acme", (await handle.DescribeAsync()).Context.Tenant);
+        Assert.Equal("acme", (await handle.DescribeAsync(Cancel)).Context.Tenant);
         await RefusesAsync("bolt", () => Client.Jobs.Get<Chore>(all[0].Id).CancelAsync());
     }
 
@@ -68,7 +68,7 @@ public sealed class TenantKeyTests : MarketTest
     public async Task A_caller_without_a_tenant_reaches_the_only_job_of_a_key_and_is_refused_if_there_are_several()
     {
         await AssignAsync("acme");
-        Assert.Equal(JobStatus.Cancelled, (await Job.CancelAsync()).Status);
+        Assert.Equal(JobStatus.Cancelled, (await Job.CancelAsync(cancellationToken: Cancel)).Status);
 
         await AssignAsync("bolt");
         await RefusesAsync(null, () => Job.CancelAsync());
@@ -96,7 +96,7 @@ public sealed class TenantKeyTests : MarketTest
 
         foreach (var key in keys) await Calls.AssignAsync(KeyDoor.Client, key, key, Hour);
 
-        foreach (var key in keys) Assert.Contains($"\"{key}\"", (await Client.Jobs.Get<Chore>(key).DescribeAsync()).Input);
+        foreach (var key in keys) Assert.Contains($"\"{key}\"", (await Client.Jobs.Get<Chore>(key).DescribeAsync(Cancel)).Input);
     }
 
     [Fact]

@@ -51,19 +51,19 @@ public abstract class TenantListTests : MarketTest
         var query = Client.Entities.Query<Purse>().Where(purse => purse.Count >= 0);
         await Eventually.HoldsAsync(async () => (await Client.Entities.ListTypesAsync()).All(type => type.Indexes.All(one => one.IsReady)));
         string[] visible = ["of-", "of-bolt"];
-        Assert.Equal(3, await Client.Entities.CountAsync(purses));
+        Assert.Equal(3, await Client.Entities.CountAsync(purses, Cancel));
 
         using var bolt = ActorsContext.SetTenant("bolt");
         foreach (var request in new[] { purses, purses with { Tag = Customer } })
         {
-            Assert.Equal(visible, await Client.Entities.ListAllAsync(request).Select(purse => purse.Id).ToListAsync());
-            Assert.Equal(2, await Client.Entities.CountAsync(request));
+            Assert.Equal(visible, await Client.Entities.ListAllAsync(request, Cancel).Select(purse => purse.Id).ToListAsync());
+            Assert.Equal(2, await Client.Entities.CountAsync(request, Cancel));
         }
 
-        Assert.Equal(visible, await query.ListAllAsync().Select(purse => purse.Id).ToListAsync());
-        Assert.Equal(2, (await query.CountAsync()).Count);
-        Assert.Equal(0, await Client.Entities.CountAsync(purses with { Tag = "tenant:acme" }));
-        Assert.Equal(1, await Client.Entities.CountAsync(new ListEntities { Type = "market-noticeboard" }));
+        Assert.Equal(visible, await query.ListAllAsync(Cancel).Select(purse => purse.Id).ToListAsync());
+        Assert.Equal(2, (await query.CountAsync(Cancel)).Count);
+        Assert.Equal(0, await Client.Entities.CountAsync(purses with { Tag = "tenant:acme" }, Cancel));
+        Assert.Equal(1, await Client.Entities.CountAsync(new ListEntities { Type = "market-noticeboard" }, Cancel));
     }
 
     [Fact]
@@ -77,11 +77,11 @@ public abstract class TenantListTests : MarketTest
             var sagas = new ListSagas { Definition = "market-appeal", Tag = tag };
             var newest = sagas with { Order = SagaOrder.StartedLast, IsSummary = true };
             var jobs = new ListJobs { Status = JobStatus.Scheduled, Tag = tag };
-            Assert.Equal("of-bolt", Assert.Single((await Client.Sagas.ListAsync(sagas)).Items).Id);
-            Assert.Equal("of-bolt", Assert.Single((await Client.Sagas.ListAsync(newest)).Items).Id);
-            Assert.Equal("of-bolt", Assert.Single((await Client.Jobs.ListAsync(jobs)).Items).Id);
-            Assert.Equal("of-bolt", Assert.Single((await Client.Schedules.ListAsync(new ListSchedules { Tag = tag })).Items).Name);
-            Assert.Equal((1, 1), (await Client.Sagas.CountAsync(sagas), await Client.Jobs.CountAsync(jobs)));
+            Assert.Equal("of-bolt", Assert.Single((await Client.Sagas.ListAsync(sagas, Cancel)).Items).Id);
+            Assert.Equal("of-bolt", Assert.Single((await Client.Sagas.ListAsync(newest, Cancel)).Items).Id);
+            Assert.Equal("of-bolt", Assert.Single((await Client.Jobs.ListAsync(jobs, Cancel)).Items).Id);
+            Assert.Equal("of-bolt", Assert.Single((await Client.Schedules.ListAsync(new ListSchedules { Tag = tag }, Cancel)).Items).Name);
+            Assert.Equal((1, 1), (await Client.Sagas.CountAsync(sagas, Cancel), await Client.Jobs.CountAsync(jobs, Cancel)));
         }
     }
 
@@ -92,11 +92,11 @@ public abstract class TenantListTests : MarketTest
         await CreateWorkAsync();
 
         await RefusesAsync("bolt", () => Client.StopAndPurgeAsync("tenant:acme"));
-        var result = await Client.StopAndPurgeAsync("tenant:acme");
+        var result = await Client.StopAndPurgeAsync("tenant:acme", cancellationToken: Cancel);
 
         Assert.Equal((4, 0), (result.Purged, result.Unfinished));
         Assert.Equal(["of-", "of-bolt"], await PursesAsync());
-        Assert.NotNull(await Client.Entities.Get<Noticeboard>("all").DescribeAsync());
+        Assert.NotNull(await Client.Entities.Get<Noticeboard>("all").DescribeAsync(Cancel));
     }
 
     [Fact]
@@ -109,23 +109,23 @@ public abstract class TenantListTests : MarketTest
 
         Assert.Equal((8, 0), (result.Purged, result.Unfinished));
         Assert.Equal(["of-acme"], await PursesAsync());
-        Assert.Equal(SagaStatus.Running, (await Client.Sagas.Get<Appeal>("of-acme").DescribeAsync()).Status);
-        Assert.Equal(JobStatus.Scheduled, (await Client.Jobs.Get<Chore>("of-acme").DescribeAsync()).Status);
-        Assert.NotNull(await Client.Schedules.DescribeAsync("of-acme"));
+        Assert.Equal(SagaStatus.Running, (await Client.Sagas.Get<Appeal>("of-acme").DescribeAsync(Cancel)).Status);
+        Assert.Equal(JobStatus.Scheduled, (await Client.Jobs.Get<Chore>("of-acme").DescribeAsync(Cancel)).Status);
+        Assert.NotNull(await Client.Schedules.DescribeAsync("of-acme", Cancel));
     }
 
     [Fact]
     public async Task Two_tenants_purge_their_own_sagas_with_one_filter_and_request_id()
     {
         await CreateWorkAsync();
-        foreach (var tenant in Creators) await Client.Sagas.Get<Appeal>($"of-{tenant}").TerminateAsync();
+        foreach (var tenant in Creators) await Client.Sagas.Get<Appeal>($"of-{tenant}").TerminateAsync(cancellationToken: Cancel);
         var filter = new ListSagas { Definition = "market-appeal" };
 
         foreach (var tenant in new[] { "acme", "bolt" })
         {
-            Assert.False((await Client.Sagas.Get<Appeal>($"of-{tenant}").DescribeAsync()).IsPurged);
+            Assert.False((await Client.Sagas.Get<Appeal>($"of-{tenant}").DescribeAsync(Cancel)).IsPurged);
             Assert.Equal(1, (await As(tenant, () => Client.Sagas.PurgeAsync(filter, new() { RequestId = "1" }))).Purged);
-            Assert.True((await Client.Sagas.Get<Appeal>($"of-{tenant}").DescribeAsync()).IsPurged);
+            Assert.True((await Client.Sagas.Get<Appeal>($"of-{tenant}").DescribeAsync(Cancel)).IsPurged);
         }
     }
 

@@ -1,6 +1,5 @@
 using Actors.Entities;
 using Actors.Jobs;
-using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Tests.Tenancy;
 using static Actors.Tests.Tenancy.Market;
@@ -121,7 +120,7 @@ internal sealed class CollidingTenants : Feature
         _round++;
     }
 
-    internal override void CleanUp() => _market.Dispose();
+    internal override void CleanUp() => _market.CleanUp();
 
     private static string TenantOf(string token) => token[..4];
 
