@@ -172,12 +172,13 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
             + $"{BytesMax} bytes. Put only ids into the context, and look up the rest.");
     }
 
-    /// <summary>Returns the context with another tenant. Without one, it also lacks the values that describe the tenant.</summary>
+    /// <summary>Returns the context with another tenant. It lacks the values that have described the former one.</summary>
     /// <exception cref="ArgumentException">The tenant is invalid, or the context would be too large.</exception>
     internal ActorsContext WithTenant(string? tenant)
     {
-        if (tenant is null) return new ActorsContext(_values.RemoveRange(Keys.Where(Tenants.IsMentionedIn)));
-        if (Tenants.IsValid(tenant)) return With(Tenants.Name, tenant);
+        var isSame = tenant is not null && tenant == Tenant;
+        var kept = isSame ? this : new ActorsContext(_values.RemoveRange(Keys.Where(Tenants.IsMentionedIn)));
+        if (tenant is null || Tenants.IsValid(tenant)) return kept.With(Tenants.Name, tenant);
         throw new ArgumentException(
             $"Invalid tenant. Use 1 to {Names.TagLengthMax - Tenants.TagPrefix.Length} characters without '/' and control characters, "
             + "or null for no tenant.");

@@ -21,6 +21,10 @@ internal static class Tenants
     /// <summary>Whether a record is closed to a caller. A null owner is open to all, and a null caller is unrestricted.</summary>
     internal static bool IsForeign(string? owner, string? caller) => owner is not null && caller is not null && owner != caller;
 
+    /// <summary>Whether a caller's list has a saga or a schedule: its own, or one without an owner that has the caller's tag.</summary>
+    internal static bool Lists(string? caller, string? owner, IEnumerable<string> tags)
+        => caller is null || (owner is null ? tags.Contains(TagOf(caller)) : owner == caller);
+
     /// <summary>Whether an id can name a tenant. Its records are found by its tag.</summary>
     internal static bool IsValid(string tenant) => !string.IsNullOrWhiteSpace(tenant) && Names.IsTag(TagOf(tenant));
 

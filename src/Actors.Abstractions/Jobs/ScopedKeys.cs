@@ -9,17 +9,16 @@ internal static class ScopedKeys
 {
     private const string Marker = "~" + Tenants.TagPrefix;
 
-    /// <summary>Leaves room for the marker and the longest tenant, whose characters can have three bytes each.</summary>
-    private const int KeyBytesMax = KeyRules.KeyBytesMax - (3 * Names.TagLengthMax);
-
-    internal static string IdOf(string key, string tenant) => PrefixOf(key) + tenant;
+    /// <summary>A key that leaves no room for the tenant is replaced by its hash.</summary>
+    internal static string IdOf(string key, string tenant)
+    {
+        var id = PrefixOf(key) + tenant;
+        if (Encoding.UTF8.GetByteCount(id) <= KeyRules.KeyBytesMax) return id;
+        return PrefixOf(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))) + tenant;
+    }
 
     /// <summary>Returns how the ids of all tenants' jobs with this key begin.</summary>
-    internal static string PrefixOf(string key)
-    {
-        var bytes = Encoding.UTF8.GetBytes(key);
-        return (bytes.Length <= KeyBytesMax ? key : Convert.ToHexStringLower(SHA256.HashData(bytes))) + Marker;
-    }
+    internal static string PrefixOf(string key) => key + Marker;
 
     internal static bool IsScoped(string id) => id.Contains(Marker, StringComparison.Ordinal);
 

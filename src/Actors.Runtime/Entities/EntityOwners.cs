@@ -19,7 +19,11 @@ internal static class EntityOwners
     internal static string? After(EntityState? live, EntityRequest request)
     {
         if (request.IsShared) return null;
-        return live is null ? request.Metadata?.Context?.Tenant : live.Tenant;
+        var caller = request.Metadata?.Context?.Tenant;
+        if (live is null) return caller;
+
+        // An owner that only a tag names is stored by its own command, which may replace the tags.
+        return live.Tenant ?? (OfTags(live.Tags) == caller ? caller : null);
     }
 
     /// <summary>Refuses the tag of another tenant, because that tenant's lists and removal would reach the entity.</summary>

@@ -53,7 +53,7 @@ internal sealed record EntityState
 
     public ImmutableArray<string> Tags { get; init; } = [];
 
-    /// <summary>The tenant that has created the entity, or null. A deleted entity keeps it until its sends are delivered.</summary>
+    /// <summary>The tenant that owns the entity, or null. A deleted entity keeps it until its sends are delivered.</summary>
     public string? Tenant { get; init; }
 
     public DateTimeOffset CreatedAt { get; init; }

@@ -38,7 +38,7 @@ internal sealed class TagStages(TaggedWork work, UnreachedData unreached, string
     {
         if (progress.After is null)
         {
-            var notReached = await unreached.FindAsync(progress.Tag, cancellationToken);
+            var notReached = await unreached.FindAsync(new TagScope(progress.Tag, state.Tenant), cancellationToken);
             state = state with { Result = state.Result with { NotReached = notReached } };
         }
 

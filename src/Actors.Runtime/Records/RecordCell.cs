@@ -25,7 +25,7 @@ internal sealed class RecordCell<TState>(
     private static readonly TimeSpan ClockReadMax = TimeSpan.FromMilliseconds(1);
 
     private readonly RecordCommits<TState> _commits = new(key, store, type, time, deactivate, blocked);
-    private readonly Dictionary<string, (Guid BodyHash, Task Reply)> _requests = [];
+    private readonly Dictionary<string, (string Id, Guid BodyHash, Task Reply)> _requests = [];
     private long _readVersion;
 
     /// <summary>The newest applied state and its version. It may not be durable yet, so replies must pass the gate.</summary>
@@ -69,10 +69,10 @@ internal sealed class RecordCell<TState>(
     public Task<TReply> ExecuteAsync<TReply>(
         Func<RecordImage<TState>, Moment, Decision<TState, TReply>> decide, RequestIdentity<TReply>? request = null)
     {
-        if (request is not null && _requests.TryGetValue(request.Id, out var running))
+        if (request is not null && _requests.TryGetValue(request.MeetingId, out var running))
         {
-            // The same request shares the reply of the one in progress. Another body must wait until it is known who owns the id.
-            return running.BodyHash == request.BodyHash
+            // The same request shares the reply of the one in progress. Another one must wait until it is known who owns the id.
+            return running.Id == request.Id && running.BodyHash == request.BodyHash
                 ? ShareAsync((Task<TReply>)running.Reply, decide, request)
                 : AfterAsync(running.Reply, decide, request);
         }
@@ -86,8 +86,8 @@ internal sealed class RecordCell<TState>(
         var reply = ExecuteOnceAsync(decide, request);
         if (!reply.IsCompleted)
         {
-            _requests.Add(request.Id, (request.BodyHash, reply));
-            _ = ForgetAsync(request.Id, reply);
+            _requests.Add(request.MeetingId, (request.Id, request.BodyHash, reply));
+            _ = ForgetAsync(request.MeetingId, reply);
         }
 
         return reply;
@@ -147,14 +147,6 @@ internal sealed class RecordCell<TState>(
             return (found, found.Version);
         });
         return snapshot.Receipt;
-    }
-
-    /// <summary>Returns a receipt that was stored before this activation. It waits for no commit, and confirms nothing.</summary>
-    /// <exception cref="OtherTenantException">The record belongs to another tenant than the caller's.</exception>
-    public async Task<StoredReceipt?> FindEarlierReceiptAsync(string requestId)
-    {
-        type.RequireOwn(Image.State, Tenants.Current);
-        return (await store.AskAsync(one => one.ReadReceiptAsync(key, requestId, CancellationToken.None))).Receipt;
     }
 
     /// <summary>Completes when this activation's attempt of the request has ended. Never fails.</summary>

@@ -44,6 +44,12 @@ internal sealed record RequestIdentity<TReply>(
     /// </summary>
     internal ImmutableArray<(string Id, Guid BodyHash)> Others { get; init; } = [];
 
+    /// <summary>Requests with the same value take turns in the cell, because they may write the same receipt. Default: the id.</summary>
+    internal string MeetingId { get => field ?? Id; init; }
+
+    /// <summary>Whether a receipt under one of the ids is not this request's, whatever its body is. Null if only the body tells.</summary>
+    internal Func<StoredReceipt, bool>? IsOfOtherRequest { get; init; }
+
     internal IEnumerable<string> Ids => Others.Select(other => other.Id).Prepend(Id);
 
     /// <summary>Whether an earlier release or another build had this hash for the request. Null if none had another one.</summary>
@@ -51,8 +57,11 @@ internal sealed record RequestIdentity<TReply>(
 
     /// <summary>Whether a receipt belongs to this request: it has the same body hash, or blocks the id for every body.</summary>
     internal bool Fits(StoredReceipt receipt)
-        => receipt.BodyHash == BodyHash || receipt.BodyHash == RequestIdentity.AnyBody
+    {
+        if (IsOfOtherRequest?.Invoke(receipt) is true) return false;
+        return receipt.BodyHash == BodyHash || receipt.BodyHash == RequestIdentity.AnyBody
             || receipt.BodyHash == RequestIdentity.PurgedBody || HadHash?.Invoke(receipt.BodyHash) is true;
+    }
 }
 
 /// <summary>The request id was used before with another body. Nothing was carried out.</summary>

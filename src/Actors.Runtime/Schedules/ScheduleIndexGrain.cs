@@ -31,6 +31,7 @@ internal sealed class ScheduleIndexGrain(StoreListings store, ScheduleOrphans or
 
         return new Page<ScheduleDescription>([.. items], page.NextCursor, page.Refusal);
 
-        bool IsOwn(StoredRecord record) => tenant is null || ScheduleState.Type.Read(record).Context.Tenant == tenant;
+        bool IsOwn(StoredRecord record)
+            => tenant is null || Tenants.Lists(tenant, ScheduleState.Type.Read(record).Context.Tenant, record.Tags);
     }
 }

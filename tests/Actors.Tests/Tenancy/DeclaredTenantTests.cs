@@ -16,16 +16,19 @@ public sealed class DeclaredTenantTests
         Assert.Equal("acme", ActorsContext.Current.Tenant);
     }
 
-    [Fact]
-    public void Without_the_tenant_no_value_that_describes_it_takes_its_place()
+    [Theory]
+    [InlineData(null, "user")]
+    [InlineData("bolt", "tenant user")]
+    [InlineData("acme", "tenant tenantPlan user")]
+    public void The_values_that_describe_a_tenant_go_with_it(string? next, string names)
     {
         using var tenant = ActorsContext.Set("tenant", "acme");
         using var plan = ActorsContext.Set("tenantPlan", "gold");
         using var user = ActorsContext.Set("user", "ada");
 
-        using var none = ActorsContext.SetTenant(null);
+        using var changed = ActorsContext.SetTenant(next);
 
-        Assert.Equal(["user"], ActorsContext.Current.Keys);
+        Assert.Equal(names.Split(' '), ActorsContext.Current.Keys);
     }
 
     [Theory]

@@ -29,6 +29,16 @@ public sealed class EarlierRecordTests : MarketTest
     }
 
     [Fact]
+    public async Task An_entity_keeps_the_owner_of_its_tag_when_that_tenant_replaces_the_tags()
+    {
+        await Client.Entities.Get<Purse>("1").ExecuteAsync(new Label(["tenant:acme"]), cancellationToken: Cancel);
+
+        await As("acme", () => Client.Entities.Get<Purse>("1").ExecuteAsync(new Label(["status:paid"])));
+
+        await RefusesAsync("bolt", () => Calls.ReadAsync(ReadDoor.Client, "1"));
+    }
+
+    [Fact]
     public async Task A_bare_receipt_answers_its_repeat_and_blocks_no_other_request()
     {
         var (purse, once) = (Client.Entities.Get<Purse>("1"), new ExecuteOptions { RequestId = "invoice-17" });

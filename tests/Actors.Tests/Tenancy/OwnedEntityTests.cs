@@ -1,4 +1,6 @@
+using Actors.Commands;
 using Actors.Entities;
+using Actors.Records;
 using Actors.Tests.Support;
 using static Actors.Tests.Tenancy.Market;
 
@@ -145,6 +147,39 @@ public sealed class OwnedEntityTests : MarketTest
 
         Task<Executed[]> PinAsync() => Task.WhenAll(ids.Select(
             id => Client.Entities.ExecuteAsync("market-noticeboard", "all", "pin", """{"token":"same"}""", new() { RequestId = id })));
+    }
+
+    [Theory]
+    [InlineData("acme", "acme", null)]
+    [InlineData("acme", null, "acme")]
+    [InlineData(null, "acme", null)]
+    [InlineData(null, null, "acme")]
+    public async Task A_request_takes_effect_once_with_and_without_its_tenant(string? creator, string? first, string? second)
+    {
+        var purse = Client.Entities.Get<Purse>("1");
+        await DropAsync(creator, "1", "open");
+
+        await PayAsync(first, "in-turn");
+        await PayAsync(second, "in-turn");
+        await Task.WhenAll(PayAsync(first, "at-once"), PayAsync(second, "at-once"));
+
+        Assert.Equal(["open", "in-turn", "at-once"], await TokensAsync(null, "1"));
+
+        Task PayAsync(string? tenant, string id) => As(tenant, () => purse.ExecuteAsync(new Drop(id), new() { RequestId = id }));
+    }
+
+    [Fact]
+    public async Task A_tenants_undo_bars_only_its_own_request()
+    {
+        var board = Host.Grains.GetRecordGrain<ICommandGrain>("entity/market-noticeboard", "all");
+        var pin = new CommandCall { Command = "pin", Body = """{"token":"same"}""", RequestId = "1" };
+        await As("core", () => board.ExecuteAsync(pin, Cancel));
+
+        await As("acme", () => board.ExecuteAsync(pin with { RequestId = "undo-1", Undoes = "1" }, Cancel));
+
+        var barred = Assert.IsType<CommandReply.Refused>(await As("acme", () => board.ExecuteAsync(pin, Cancel)));
+        Assert.Equal(ActorsErrorCode.AlreadyUndone, barred.Refusal.Code);
+        Assert.False(Assert.IsType<CommandReply.Done>(await As("bolt", () => board.ExecuteAsync(pin, Cancel))).Replayed);
     }
 
     [Fact]

@@ -117,6 +117,20 @@ public sealed class TenantKeyTests : MarketTest
 
         Assert.True((await As("acme", () => Job.DescribeAsync())).IsPurged);
         Assert.False((await As("bolt", () => Job.DescribeAsync())).IsPurged);
+        Assert.Equal("bolt", (await Job.DescribeAsync(Cancel)).Context.Tenant);
+    }
+
+    [Fact]
+    public async Task A_destination_gets_the_key_of_a_tenants_job_as_its_id()
+    {
+        var command = new { type = "counter", name = "add", body = new { amount = 1 } };
+        var events = new { kind = "saga/market-chore", types = (string[])["saga-completed"] };
+        await Calls.SendAsync(HttpMethod.Put, "subscriptions/tally", new { events, to = new { command } });
+
+        await As("acme", () => Calls.AssignAsync(KeyDoor.Client, Key, "acme", TimeSpan.Zero));
+
+        await Eventually.StepAsync(
+            async () => await Client.Entities.DescribeAsync("counter", Key) is not null, () => Host.AdvanceAsync(TimeSpan.FromSeconds(1)));
     }
 
     private Task AssignAsync(string tenant) => As(tenant, () => Calls.AssignAsync(KeyDoor.Client, Key, tenant, Hour));

@@ -65,11 +65,7 @@ internal sealed class SagaMessageSender(SagaClient sagas)
     internal async Task<Failure?> CancelAsync(OutboxMessage message, CancellationToken cancellationToken)
     {
         var saga = SagaOf(message);
-        if (message.Type == MessageType.CancelJob)
-        {
-            saga = saga.WithId((await saga.DescribeJobAsync(cancellationToken).ConfigureAwait(false)).Id);
-        }
-
+        if (message.Type == MessageType.CancelJob) saga = await FindJobAsync(saga, cancellationToken).ConfigureAwait(false);
         var reason = JsonSerializer.Deserialize<string>(message.Content.Body);
         var cancel = new ActOnSaga { Verb = SagaVerb.Cancel, RequestId = RequestIdOf(message), Reason = reason };
         try
@@ -82,6 +78,20 @@ internal sealed class SagaMessageSender(SagaClient sagas)
             // A saga that has undone its steps for another reason is where the sender wants it.
             var current = await saga.DescribeAsync(cancellationToken).ConfigureAwait(false);
             return current.Status == SagaStatus.Compensated ? null : Late(refused.Refusal);
+        }
+    }
+
+    /// <summary>Returns the job that an id or a key means for the message's tenant.</summary>
+    private static async Task<SagaHandle> FindJobAsync(SagaHandle named, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return named.WithId((await named.DescribeJobAsync(cancellationToken).ConfigureAwait(false)).Id);
+        }
+        catch (ActorsException refused) when (refused.Code == ActorsErrorCode.UnknownSagaDefinition)
+        {
+            // There is no such job, whether or not a silo has its class at the moment.
+            throw new ActorsException(refused.Refusal with { Code = ActorsErrorCode.NotFound });
         }
     }
 

@@ -19,7 +19,17 @@ internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType ty
     internal async Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide)
     {
         var attempt = new Attempt(call, decide, RetentionOf(call));
-        var reply = await cell.ExecuteAsync(attempt.Decide, attempt.Identify(type));
+        var request = attempt.Identify(type);
+        CommandReply reply;
+        try
+        {
+            reply = await cell.ExecuteAsync(attempt.Decide, request);
+        }
+        catch (RequestIdReusedException taken) when (request!.MeetingId != request.Id && taken.Receipt.RequestId == request.MeetingId)
+        {
+            // Another caller has the bare id, so the tenant's request gets only the receipt of its own.
+            reply = await cell.ExecuteAsync(attempt.Decide, request with { Others = [] });
+        }
 
         // A command that changes nothing is a linearizable read. With a request id the cell has already asked the store for the receipt.
         if (attempt.Origin == ReplyOrigin.Unwritten && call.RequestId is null) await cell.ConfirmAsync();
@@ -39,7 +49,7 @@ internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType ty
         {
             if (call.RequestId is null) return null;
 
-            return CommandIdentities.Of(call, type, retention, ReadReceipt);
+            return CommandIdentities.Of(call, type, retention, ReadReceipt, Tenants.Current);
         }
 
         internal Decision<EntityState, CommandReply> Decide(RecordImage<EntityState> image, Moment now)

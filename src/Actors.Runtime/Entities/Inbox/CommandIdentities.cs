@@ -14,14 +14,16 @@ internal static class CommandIdentities
     /// <param name="type">The entity's type.</param>
     /// <param name="retention">How long its receipt is kept.</param>
     /// <param name="read">Makes the reply to a repeat from its receipt.</param>
+    /// <param name="caller">The caller's tenant, or null.</param>
     internal static RequestIdentity<CommandReply> Of(
-        CommandCall call, EntityType type, TimeSpan retention, Func<StoredReceipt, CommandReply> read)
+        CommandCall call, EntityType type, TimeSpan retention, Func<StoredReceipt, CommandReply> read, string? caller)
     {
         var command = type.FindCommand(call.Command);
         var identity = new RequestIdentity<CommandReply>(call.RequestId!, HashOf(call), retention, EntityReceipts.Write, read)
         {
             HadHash = hash => HasForm(hash, call, command) || LegacyRequests.HadHash(hash, call, type),
         };
+        if (ScopedRequests.TenantOf(call, caller) is { } tenant) return ScopedRequests.Scope(identity, tenant);
         if (command is not { Names.Length: > 1 }) return identity;
 
         // The same first id for all senders, so that their attempts meet in the cell.

@@ -26,21 +26,14 @@ internal sealed partial class CommandInbox(
     // Null until the first undo, which most entities never get.
     private Undos? _undos;
 
-    internal static CommandReply Refuse(CommandCall sent, RequestIdReusedException exception)
-        => new CommandReply.Refused(EntityReceipts.RefuseReuse(sent.RequestId!, exception.Receipt));
+    internal static CommandReply Refuse(CommandCall call, RequestIdReusedException exception)
+        => new CommandReply.Refused(EntityReceipts.RefuseReuse(call.RequestId!, exception.Receipt));
 
     /// <summary>Executes a valid call, or answers it as a repeat.</summary>
-    internal async Task<CommandReply> ExecuteAsync(CommandCall sent)
+    internal async Task<CommandReply> ExecuteAsync(CommandCall call)
     {
-        var tenant = ScopedRequests.TenantOf(sent);
-        var call = ScopedRequests.Scope(sent, tenant);
         try
         {
-            if (tenant is not null && LegacyTenantReceipts.MayExist(cell.Image.State))
-            {
-                if (await LegacyTenantReceipts.FindAsync(cell, sent, type) is { } bare) return EntityReceipts.Read(bare);
-            }
-
             if (LegacyRequests.HasTwoIds(call))
             {
                 if (await LegacyRequests.FindReceiptAsync(cell, call) is { } receipt) return EntityReceipts.Read(receipt);
@@ -53,7 +46,7 @@ internal sealed partial class CommandInbox(
         }
         catch (RequestIdReusedException exception)
         {
-            return Refuse(sent, exception);
+            return Refuse(call, exception);
         }
         catch (OtherTenantException)
         {
@@ -63,21 +56,19 @@ internal sealed partial class CommandInbox(
 
     /// <summary>Commits a decision that no handler makes, such as an operator's action, unless its call is a repeat.</summary>
     /// <exception cref="RequestIdReusedException">The request id belongs to another request. Nothing was written.</exception>
-    internal Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide)
-        => _commits.CommitAsync(ScopedRequests.Scope(call, ScopedRequests.TenantOf(call)), decide);
+    internal Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide) => _commits.CommitAsync(call, decide);
 
     /// <summary>
-    /// Refuses a call, unless an earlier attempt has deleted the caller's own entity before the other tenant took the id. The call's id is
-    /// scoped or unique, so its receipt is no other tenant's.
+    /// Refuses a call, unless an earlier attempt has deleted the caller's own entity before the other tenant took the id. The request's first id
+    /// is scoped or unique, so that receipt is no other tenant's.
     /// </summary>
     private async Task<CommandReply> RefuseOtherTenantAsync(CommandCall call)
     {
+        var request = call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, EntityReceipts.Read, Tenants.Current);
         ActorsContext.Empty.Enter();
-        if (call.RequestId is null) await cell.ConfirmAsync();
-        else if (await cell.FindReceiptAsync(call.RequestId) is { } receipt && Fits(receipt)) return EntityReceipts.Read(receipt);
+        if (request is null) await cell.ConfirmAsync();
+        else if (await cell.FindReceiptAsync(request.Id) is { } receipt && request.Fits(receipt)) return request.Read(receipt);
         return new CommandReply.Refused(Tenants.OtherTenant);
-
-        bool Fits(StoredReceipt receipt) => CommandIdentities.Of(call, type, retention, EntityReceipts.Read).Fits(receipt);
     }
 
     private async Task<CommandReply> HandleAsync(CommandCall call)

@@ -58,18 +58,12 @@ internal static class EntityReceipts
             ActorsErrorCode.AlreadyUndone, $"The request '{requestId}' was undone before it arrived, so it is never executed."))),
         retention);
 
-    internal static string Write(CommandReply reply) => StateJson.Write(reply switch
-    {
-        CommandReply.Done done => new StoredReply { Body = done.Body, Version = done.Version, Unchanged = done.Unchanged },
-        CommandReply.Refused refused => new StoredReply
-        {
-            Code = refused.Refusal.Code,
-            Detail = refused.Refusal.Detail,
-            Reason = refused.Refusal.Reason,
-            Facts = refused.Refusal.Facts is { IsEmpty: false } facts ? facts : null,
-        },
-        _ => throw new InvalidOperationException($"A {reply.GetType().Name} cannot be stored as a receipt."),
-    });
+    internal static string Write(CommandReply reply) => StateJson.Write(StoredReplyOf(reply));
+
+    internal static string WriteOfTenant(CommandReply reply) => StateJson.Write(StoredReplyOf(reply) with { IsOfTenant = true });
+
+    /// <summary>Whether a tenant has chosen the receipt's request id. The receipt does not say which one.</summary>
+    internal static bool IsOfTenant(StoredReceipt receipt) => StateJson.Read<StoredReply>(receipt.Reply).IsOfTenant;
 
     internal static CommandReply Read(StoredReceipt receipt)
     {
@@ -82,6 +76,19 @@ internal static class EntityReceipts
             Facts = stored.Facts ?? ImmutableDictionary<string, string>.Empty,
         });
     }
+
+    private static StoredReply StoredReplyOf(CommandReply reply) => reply switch
+    {
+        CommandReply.Done done => new StoredReply { Body = done.Body, Version = done.Version, Unchanged = done.Unchanged },
+        CommandReply.Refused refused => new StoredReply
+        {
+            Code = refused.Refusal.Code,
+            Detail = refused.Refusal.Detail,
+            Reason = refused.Refusal.Reason,
+            Facts = refused.Refusal.Facts is { IsEmpty: false } facts ? facts : null,
+        },
+        _ => throw new InvalidOperationException($"A {reply.GetType().Name} cannot be stored as a receipt."),
+    };
 
     /// <summary>
     /// Whether the reply must be stored although it changes nothing. Another attempt of the request may still be under way, and must never
@@ -112,6 +119,9 @@ internal static class EntityReceipts
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public ActorsErrorCode Code { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsOfTenant { get; init; }
 
         public string? Detail { get; init; }
 

@@ -29,11 +29,8 @@ internal sealed class FollowingCommands(
         List<Step> steps = [];
         HashSet<string?> ids = [first.RequestId];
         var length = 0;
-        foreach (var sent in first.Following ?? [])
+        foreach (var call in first.Following ?? [])
         {
-            if (!IsPlain(sent, image.State)) break;
-            var call = ScopedRequests.Scope(sent, tenant);
-
             // Sends have a limit, so they must be delivered between commands.
             if (length >= CommandCall.FollowingLengthMax || image.State?.Sends is not null) break;
             if (call.RequestId is not null && !ids.Add(call.RequestId)) break;
@@ -63,8 +60,9 @@ internal sealed class FollowingCommands(
 
     private Step? TryDecide(CommandCall call, RecordImage<EntityState> image, Moment now)
     {
-        var identity = call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, EntityReceipts.Read);
-        if (identity is { Others.IsEmpty: false }) return null;
+        if (!IsPlain(call)) return null;
+        var identity = call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, EntityReceipts.Read, tenant);
+        if (identity is { Others.IsEmpty: false } && ScopedRequests.TenantOf(call, tenant) is null) return null;
         try
         {
             if (type.Read(call.Command, call.Body, out _, call.IsStored) is not { } command) return null;
@@ -75,10 +73,10 @@ internal sealed class FollowingCommands(
 
             // Only the last state is stored, but each must be one that could be.
             var state = RecordWrites.Serialize(record, decision.Next);
-            var reply = EntityReceipts.Write(decision.Reply);
+            var reply = (identity?.Write ?? EntityReceipts.Write)(decision.Reply);
             var events = decision.Events.Sum(@event => StateJson.WriteWhole(@event.Data, @event.Data.GetType()).Length);
-            ImmutableArray<NewReceipt> receipts = identity is null ? [] : [new(identity.Id, identity.BodyHash, reply, retention)];
-            return new Step(decision, receipts, state.Length + reply.Length + events);
+            var receipts = identity?.Ids.Select(id => new NewReceipt(id, identity.BodyHash, reply, retention)) ?? [];
+            return new Step(decision, [.. receipts], state.Length + reply.Length + events);
         }
         catch (Exception)
         {
@@ -90,10 +88,8 @@ internal sealed class FollowingCommands(
     private static bool IsFromHandler(CommandReply reply)
         => reply is CommandReply.Done or CommandReply.Refused { Refusal.Code: ActorsErrorCode.CommandRefused };
 
-    private bool IsPlain(CommandCall call, EntityState? entity)
+    private static bool IsPlain(CommandCall call)
     {
-        var isScoped = tenant is not null && call is { RequestId: not null, HasUniqueId: false };
-        if (isScoped && LegacyTenantReceipts.MayExist(entity)) return false;
         if (call.Undoes is not null || call.ReceiptRetention is not null) return false;
         if (LegacyRequests.HasTwoIds(call)) return false;
         return EntityRules.Validate(call) is null;

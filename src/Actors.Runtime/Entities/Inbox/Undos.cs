@@ -26,7 +26,8 @@ internal sealed partial class Undos(RecordKey key, RecordCell<EntityState> cell,
         try
         {
             await cell.WhenSettledAsync(undoes);
-            if (await cell.FindReceiptAsync(undoes) is not { } receipt) return await BarAsync(call, undoes);
+            var tenant = ScopedRequests.TenantOf(call, Tenants.Current);
+            if (await ScopedRequests.FindReceiptAsync(cell, undoes, tenant) is not { } receipt) return await BarAsync(call, undoes, tenant);
             if (!EntityReceipts.HasChanged(receipt)) return await commits.CommitAsync(call, UndoNothing);
             return await commits.CommitAsync(call, execute);
         }
@@ -40,9 +41,9 @@ internal sealed partial class Undos(RecordKey key, RecordCell<EntityState> cell,
     private static Decision<EntityState, CommandReply> UndoNothing(RecordImage<EntityState> image, Moment now)
         => Decide.Keep<EntityState, CommandReply>(EntityMachine.NothingUndone(image));
 
-    private async Task<InboxReply> BarAsync(CommandCall call, string undoes)
+    private async Task<InboxReply> BarAsync(CommandCall call, string undoes, string? tenant)
     {
-        var bar = EntityReceipts.Bar(undoes, commits.RetentionOf(call));
+        var bar = EntityReceipts.Bar(undoes, commits.RetentionOf(call)) with { RequestId = Ownership.ScopeRequestId(undoes, tenant) };
         var result = await commits.CommitAsync(call, (image, now) => EntityMachine.Bar(image, bar, now));
         LogBarred(undoes, key);
         return result;

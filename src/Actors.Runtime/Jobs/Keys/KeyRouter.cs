@@ -1,3 +1,4 @@
+using Actors.Erasure;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -45,8 +46,9 @@ internal sealed class KeyRouter(RecordKey key, SagaCommitter committer, SagaRepl
         if (committer.Saga is not null || ScopedKeys.IsScoped(key.Key)) return null;
 
         var query = new RecordQuery { Kind = key.Kind, KeyPrefix = ScopedKeys.PrefixOf(key.Key), Limit = 2, EmptiesUndecryptable = true };
-        var page = await store.AskAsync(one => one.PageAsync(query, cancellationToken));
-        return page.Records switch
+        var purged = SagaFacets.TagOfUser(ClearingMachine.PurgedTag);
+        var jobs = RecordScans.ByKey(store, query, cancellationToken).Where(row => !row.Tags.Contains(purged));
+        return await jobs.Take(2).ToListAsync(cancellationToken) switch
         {
             [] => null,
             [var only] => await DescribeAsync(only.Key.Key, cancellationToken),

@@ -21,7 +21,8 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         + "Add a definition, status, prefix or tag, or list the sagas page by page.");
 
     private static readonly Refusal TooManyJobsToCheck = Invalid(
-        $"A tag or a code would have to be checked on more than {ScannedMax} jobs. Add a name or a status, or list them page by page.");
+        $"A tag, a code or the tenant would have to be checked on more than {ScannedMax} jobs. "
+        + "Add a name, a prefix or a status, or list them page by page.");
 
     public async Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
     {
@@ -61,16 +62,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         return new Page<SagaCount>([.. statuses.Select(
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
 
-        async Task<SagaCount> CountOneAsync(SagaStatus status)
-        {
-            long count = 0;
-            foreach (var part in search.Split(search.Query with { Status = WireNames.Of(status) }))
-            {
-                count += await store.AskAsync(one => one.CountAsync(part, cancellationToken));
-            }
-
-            return new SagaCount(status, count);
-        }
+        async Task<SagaCount> CountOneAsync(SagaStatus status) => new(status, await search.CountAsync(status));
     }
 
     public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
@@ -97,12 +89,24 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     {
         Dictionary<JobStatus, long> counts = [];
         var statuses = request.JobStatus is { } only ? [only] : JobIndex.Statuses;
-        if (request is { Tag: null, Code: null } && Tenants.Current is null)
+        var isPlain = request is { Tag: null, Code: null };
+        if (isPlain && Tenants.Current is null)
         {
             foreach (var status in statuses) counts[status] = await JobIndex.CountAsync(store, search.Query, status, cancellationToken);
         }
+        else if (isPlain && request.JobStatus == JobStatus.Succeeded)
+        {
+            counts[JobStatus.Succeeded] = await search.CountAsync(SagaStatus.Completed);
+        }
         else
         {
+            // Most of a tenant's jobs have succeeded. Their rows have that status, so the store counts them by the tenant's tag.
+            if (isPlain && request.JobStatus is null)
+            {
+                counts[JobStatus.Succeeded] = await search.CountAsync(SagaStatus.Completed);
+                search = await SearchAsync(request with { Statuses = SagaSearch.All.Remove(SagaStatus.Completed) }, cancellationToken);
+            }
+
             // The store finds rows by one tag only.
             if (await search.AllAsync(ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyJobsToCheck);
             await foreach (var status in rows.Select(search.Match).OfType<SagaState>().Select(JobStates.StatusOf))

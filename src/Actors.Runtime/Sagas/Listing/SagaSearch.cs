@@ -46,7 +46,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
     /// <summary>Whether there are conditions besides <see cref="Query"/> and <see cref="Statuses"/>.</summary>
     internal bool FiltersRows
         => request is not { IsRetrying: false, Code: null, StartedFrom: null, StartedBefore: null }
-            || _tenant is not null
+            || (_tenant is not null && Tag != TenantTag)
             || (request.Step is not null && (request.Tag is not null || !IsTaggedByStep));
 
     private bool HasTimes => request is not { StartedFrom: null, StartedBefore: null };
@@ -81,7 +81,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
         if (request.IsJob is { } isJob && row.Tags.Contains(JobIndex.Tag) != isJob) return null;
         if (request.JobStatus is { } status && !row.Tags.Contains(JobIndex.TagOf(status))) return null;
         var state = SagaState.Type.Read(row);
-        if (_tenant is not null && state.Context.Tenant != _tenant) return null;
+        if (!Tenants.Lists(_tenant, state.Context.Tenant, state.Tags)) return null;
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
         return (request.Step is null || state.Step == request.Step) && (!request.IsRetrying || state.IsRetrying()) ? state : null;
@@ -117,6 +117,18 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
         return byStart < byKey
             ? ByStart(RecordOrder.OldestFirst, after: null, RecordQuery.LimitMax)
             : ByKey(Query with { Limit = RecordQuery.LimitMax }, after: null);
+    }
+
+    /// <summary>Counts the sagas of <see cref="Query"/> that have a status.</summary>
+    internal async Task<long> CountAsync(SagaStatus status)
+    {
+        long count = 0;
+        foreach (var part in Split(Query with { Status = WireNames.Of(status) }))
+        {
+            count += await store.AskAsync(one => one.CountAsync(part, cancellationToken));
+        }
+
+        return count;
     }
 
     /// <summary>Returns the query for each of the kinds to read.</summary>

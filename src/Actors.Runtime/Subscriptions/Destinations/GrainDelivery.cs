@@ -2,6 +2,7 @@ using Actors.Calls;
 using Actors.Contracts;
 using Actors.Entities;
 using Actors.Feed;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Telemetry;
@@ -59,13 +60,16 @@ internal sealed partial class GrainDelivery(
     private async Task<DeliveryOutcome> SendAsync(FeedEvent received, CommandDestination command, CancellationToken cancellationToken)
     {
         var kind = EntityAttribute.KindOf(command.Type);
-        var id = command.Id ?? received.Key;
+        var id = command.Id ?? IdOf(received);
         var body = command.Body ?? BodyOf(received, command);
         var isStored = command.Body is not null;
         var sending = EventContext.SendAsync(calls, subscription, received, kind, id, [command.Name], body, isStored, cancellationToken);
         EventContext.ThrowUnlessExecuted(await sending.ConfigureAwait(false), kind, id);
         return new DeliveryOutcome.Handled();
     }
+
+    /// <summary>The stored id of a tenant's job also names the tenant, but the application has chosen only the key.</summary>
+    private static string IdOf(FeedEvent received) => ScopedKeys.KeyOf(received.Key);
 
     private string BodyOf(FeedEvent received, CommandDestination command)
     {
@@ -94,7 +98,7 @@ internal sealed partial class GrainDelivery(
 
     private async Task<SagaDescription> StartOrFindAsync(FeedEvent received, string tag, CancellationToken cancellationToken)
     {
-        var saga = actors.Sagas.Get(_to.Saga!, received.Key);
+        var saga = actors.Sagas.Get(_to.Saga!, IdOf(received));
         var start = new StartSaga { Input = received.Data, Tags = [tag], IsEvent = true };
         try
         {
@@ -116,7 +120,7 @@ internal sealed partial class GrainDelivery(
     {
         try
         {
-            var saga = actors.Sagas.Get(_to.Saga!, received.Key);
+            var saga = actors.Sagas.Get(_to.Saga!, IdOf(received));
             var request = new SignalSaga(signal, received.Data) { IsEvent = true, EventId = received.Id };
             await saga.InvokeAsync((grain, attempt) => grain.SignalAsync(request, attempt), cancellationToken).ConfigureAwait(false);
             return new DeliveryOutcome.Handled();

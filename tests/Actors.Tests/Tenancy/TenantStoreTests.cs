@@ -8,9 +8,9 @@ using static Actors.Tests.Tenancy.Market;
 
 namespace Actors.Tests.Tenancy;
 
-public sealed class TenantListTestsInMemory : TenantListTests;
+public sealed class TenantStoreTestsInMemory : TenantStoreTests;
 
-public sealed class TenantListTestsOnSqlite : TenantListTests
+public sealed class TenantStoreTestsOnSqlite : TenantStoreTests
 {
     private readonly TempFolder _folder = new();
 
@@ -24,7 +24,7 @@ public sealed class TenantListTestsOnSqlite : TenantListTests
 }
 
 [SecondTier]
-public sealed class TenantListTestsOnPostgres(SharedPostgres postgres) : TenantListTests
+public sealed class TenantStoreTestsOnPostgres(SharedPostgres postgres) : TenantStoreTests
 {
     private string[] _databases = [];
 
@@ -37,7 +37,7 @@ public sealed class TenantListTestsOnPostgres(SharedPostgres postgres) : TenantL
     internal override void Configure(ActorsBuilder actors) => base.Configure(actors.UsePostgres(_databases[0]).UsePostgres(_databases[1]));
 }
 
-public abstract class TenantListTests : MarketTest
+public abstract class TenantStoreTests : MarketTest
 {
     private const string Customer = "customer:7";
 
@@ -86,6 +86,20 @@ public abstract class TenantListTests : MarketTest
     }
 
     [Fact]
+    public async Task A_tenant_counts_its_own_jobs_in_each_status()
+    {
+        await CreateWorkAsync();
+        foreach (var tenant in Creators) await As(tenant, () => Client.Jobs.EnqueueAsync(new Chore("at-once")));
+        await Host.SettleAsync(cancellationToken: Cancel);
+
+        using var bolt = ActorsContext.SetTenant("bolt");
+        var counts = await Client.Jobs.CountByStatusAsync(new ListJobs(), Cancel);
+
+        Assert.Equal((1, 1, 2), (counts[JobStatus.Scheduled], counts[JobStatus.Succeeded], counts.Values.Sum()));
+        Assert.Equal(1, await Client.Jobs.CountAsync(new ListJobs { Status = JobStatus.Succeeded }, Cancel));
+    }
+
+    [Fact]
     public async Task The_removal_of_a_tenant_reaches_its_entities_and_leaves_shared_ones()
     {
         await CreateEntitiesAsync();
@@ -108,6 +122,7 @@ public abstract class TenantListTests : MarketTest
         var result = await As("bolt", () => Client.StopAndPurgeAsync(Customer));
 
         Assert.Equal((8, 0), (result.Purged, result.Unfinished));
+        Assert.Equal(["entity/market-noticeboard"], result.NotReached);
         Assert.Equal(["of-acme"], await PursesAsync());
         Assert.Equal(SagaStatus.Running, (await Client.Sagas.Get<Appeal>("of-acme").DescribeAsync(Cancel)).Status);
         Assert.Equal(JobStatus.Scheduled, (await Client.Jobs.Get<Chore>("of-acme").DescribeAsync(Cancel)).Status);
@@ -127,6 +142,32 @@ public abstract class TenantListTests : MarketTest
             Assert.Equal(1, (await As(tenant, () => Client.Sagas.PurgeAsync(filter, new() { RequestId = "1" }))).Purged);
             Assert.True((await Client.Sagas.Get<Appeal>($"of-{tenant}").DescribeAsync(Cancel)).IsPurged);
         }
+    }
+
+    [Fact]
+    public async Task Tenants_that_send_one_request_id_at_once_are_each_served_once()
+    {
+        var board = Client.Entities.Get<Noticeboard>("all");
+        string[] tenants = ["acme", "bolt", "core"];
+
+        await Task.WhenAll(
+            from number in Enumerable.Range(0, 20)
+            from tenant in tenants.Concat(tenants)
+            select As(tenant, () => board.ExecuteAsync(new Pin("same"), new() { RequestId = $"invoice-{number}" })));
+
+        Assert.Equal(60, (await board.DescribeAsync(Cancel))!.State.Count);
+    }
+
+    [Fact]
+    public async Task A_removed_tenant_leaves_its_id_and_its_request_id_to_the_next()
+    {
+        var (purse, once) = (Client.Entities.Get<Purse>("1"), new ExecuteOptions { RequestId = "invoice-17" });
+        await As("acme", () => purse.ExecuteAsync(new Drop("same"), once));
+        await Client.StopAndPurgeAsync("tenant:acme", cancellationToken: Cancel);
+
+        await As("bolt", () => purse.ExecuteAsync(new Drop("same"), once));
+
+        Assert.Equal(["same"], await TokensAsync("bolt", "1"));
     }
 
     private ValueTask<List<string>> PursesAsync()
