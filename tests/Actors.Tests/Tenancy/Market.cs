@@ -19,6 +19,12 @@ internal sealed class Market
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-market-");
 
+    internal Market()
+    {
+        using var db = new MarketDb(new DbContextOptionsBuilder<MarketDb>().UseSqlite(ConnectionString).Options);
+        db.Database.EnsureCreated();
+    }
+
     /// <summary>The tokens whose sender has learned that their id belongs to another tenant.</summary>
     internal ConcurrentDictionary<string, bool> Refused { get; } = [];
 
@@ -30,8 +36,6 @@ internal sealed class Market
 
     internal void AddTo(ActorsBuilder actors)
     {
-        using var db = new MarketDb(new DbContextOptionsBuilder<MarketDb>().UseSqlite(ConnectionString).Options);
-        db.Database.EnsureCreated();
         actors.AddEntity<Purse>().AddEntity<Noticeboard>().AddSaga<TopUp>().AddSaga<Appeal>().AddSaga<Petition>().AddJob<DoChore>();
         actors.Services.AddSingleton(this).AddActorsFilter<Proceed>().AddSingleton<IStartupFilter, Middleware>();
         actors.Services.AddDbContextFactory<MarketDb>(options => options.UseSqlite(ConnectionString)).AddActorsOutbox<MarketDb>();

@@ -59,8 +59,8 @@ internal sealed partial class CommandInbox(
     internal Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide) => _commits.CommitAsync(call, decide);
 
     /// <summary>
-    /// Refuses a call, unless an earlier attempt has deleted the caller's own entity before the other tenant took the id. The request's first id
-    /// is scoped or unique, so that receipt is no other tenant's.
+    /// Refuses a call, unless an earlier attempt has deleted the caller's own entity before the other tenant took the id. The request's
+    /// first id is scoped or unique, so that receipt is no other tenant's.
     /// </summary>
     private async Task<CommandReply> RefuseOtherTenantAsync(CommandCall call)
     {
