@@ -6,8 +6,7 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Healthy if no message has failed, and none has waited for long.</summary>
 internal sealed class OutboxHealthCheck(IOutboxShards shards, IStorePause? pause, TimeProvider time) : IHealthCheck
 {
-    internal const string Unusable = "The table actors_outbox cannot be used, so no messages are delivered. "
-        + "If it does not exist, add a migration and apply it. Otherwise check the database.";
+    private const int NamedMax = 10;
 
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(1);
 
@@ -21,16 +20,18 @@ internal sealed class OutboxHealthCheck(IOutboxShards shards, IStorePause? pause
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            return new HealthCheckResult(unwell, Unusable, exception);
+            return new HealthCheckResult(unwell, TableFaults.Explain(exception), exception);
         }
 
         var census = status.Census ?? OutboxCensus.Sum([]);
         var age = census.AgeAt(time.GetUtcNow());
         var data = new Dictionary<string, object> { ["pending"] = census.Pending, ["failed"] = census.Failed };
-        if (status.Unreachable > 0)
+        var unreadable = shards.Unreadable;
+        if (unreadable.Count > 0)
         {
-            var unreachable = $"The outbox cannot read {status.Unreachable} of the tenants' databases. The log says which, and why.";
-            return new HealthCheckResult(unwell, unreachable, data: data);
+            var named = string.Join(", ", unreadable.Take(NamedMax));
+            var more = unreadable.Count > NamedMax ? $", and {unreadable.Count - NamedMax} more" : "";
+            return new HealthCheckResult(unwell, $"The outbox cannot read {named}{more}. The log says why.", data: data);
         }
 
         if (census.Failed > 0)

@@ -5,6 +5,7 @@ using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
@@ -12,23 +13,28 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>The outbox of one type of <see cref="DbContext"/> in one application. It creates and holds the parts.</summary>
 internal sealed class DbContextOutbox : IDisposable
 {
+    /// <summary>All outboxes of a host share one budget, because they usually share the servers.</summary>
+    private const string BudgetKey = "actors-outbox-connections";
+
     private readonly IServiceProvider _services;
     private readonly DbContextSource _source;
     private readonly MessageCipher _cipher;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lazy<OutboxRelay> _relay;
+    private readonly TenantShards? _tenants;
 
     private DbContextOutbox(IServiceProvider services, DbContextSource source)
     {
         _services = services;
         _source = source;
         _time = services.GetRequiredService<TimeProvider>();
-        _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
+        _logger = LoggerOf(services);
         _cipher = new MessageCipher(new SecretKeys(services));
         _relay = new Lazy<OutboxRelay>(CreateRelay);
         ContextType = source.Type;
-        Shards = source.HasTenants ? new TenantShards(source, _time, _logger) : new SingleShard(source, _logger);
+        _tenants = source.HasTenants ? CreateTenantShards() : null;
+        Shards = (IOutboxShards?)_tenants ?? new SingleShard(source, _logger);
         Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), ContextType.Name, () => Shards.Status, _time);
         Writer = new OutboxWriter(Shards, _cipher, _time, services.GetService<ILocalTargets>, _logger)
         {
@@ -52,7 +58,11 @@ internal sealed class DbContextOutbox : IDisposable
 
     internal OutboxRelay Relay => _relay.Value;
 
-    public void Dispose() => RunningOutboxes.Remove(this);
+    public void Dispose()
+    {
+        RunningOutboxes.Remove(this);
+        _tenants?.Dispose();
+    }
 
     /// <summary>Returns null if the outbox has not been added.</summary>
     internal static OutboxBuilder? FindBuilder(IServiceCollection services, Type contextType)
@@ -71,6 +81,7 @@ internal sealed class DbContextOutbox : IDisposable
         var builder = new OutboxBuilder(services);
         services.AddKeyedSingleton<object>(new BuilderKey(type), builder);
         services.AddKeyedSingleton<object>(new Key(type), (provider, _) => new DbContextOutbox(provider, CreateSource(provider)));
+        services.TryAddKeyedSingleton<object>(BudgetKey, (host, _) => new ConnectionBudget(DeadlineClockOf(host), LoggerOf(host)));
         return builder;
 
         DbContextSource CreateSource(IServiceProvider provider)
@@ -92,6 +103,18 @@ internal sealed class DbContextOutbox : IDisposable
     internal Outbox<TContext> CreateOutbox<TContext>()
         where TContext : DbContext
         => new(Shards, Instruments, _time, _logger);
+
+    private static ILogger LoggerOf(IServiceProvider services)
+        => services.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
+
+    private static TimeProvider DeadlineClockOf(IServiceProvider services)
+        => services.GetKeyedService<TimeProvider>(CallDeadline.ClockKey) ?? TimeProvider.System;
+
+    private TenantShards CreateTenantShards()
+    {
+        var budget = _services.GetRequiredKeyedService<object>(BudgetKey);
+        return new TenantShards(_source, (ConnectionBudget)budget, _time, DeadlineClockOf(_services), _logger);
+    }
 
     private OutboxRelay CreateRelay()
     {

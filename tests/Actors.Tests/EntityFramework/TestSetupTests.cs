@@ -121,7 +121,7 @@ public sealed class TestSetupTests(SqliteBooks app) : IDisposable
         var database = scope.ServiceProvider.GetRequiredService<Books>().Database;
         await database.EnsureCreatedAsync(Cancel);
 
-        var connectionString = await relay.UseOpenAsync((_, connection) => Task.FromResult(connection.ConnectionString), Cancel);
+        var connectionString = await relay.UseOpenAsync((_, connection, _) => Task.FromResult(connection.ConnectionString), Cancel);
         await database.EnsureDeletedAsync(Cancel);
 
         // Only a race between two threads brings a connection to the deleted file back into the pool.

@@ -7,13 +7,13 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
 {
     private const int Workers = 32;
     private const int MessagesPerTurn = 100;
+    private const int SweepsPerCensus = 5;
 
     /// <summary>Few, so that the target of a new commit does not queue behind thousands that keep failing.</summary>
     private const int TargetsPerSweep = 64;
 
     private static readonly TimeSpan QueuePause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ClaimTime = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan CensusPeriod = TimeSpan.FromSeconds(10);
 
     private string? _lastError;
 
@@ -63,12 +63,14 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
         {
             await shard.Database.WaitForWorkAsync(() => TryAsync(() => CountAsync(stopping), stopping), stopping).ConfigureAwait(false);
             var counted = time.GetTimestamp();
+            TimeSpan period;
             do
             {
                 var hasMore = await TryAsync(() => QueueDueAsync(stopping), stopping).ConfigureAwait(false);
-                if (!hasMore) await Task.Delay(OutboxRelay.SweepPeriod, time, stopping).ConfigureAwait(false);
+                period = shard.Database.SweepPeriod;
+                if (!hasMore) await Task.Delay(period, time, stopping).ConfigureAwait(false);
             }
-            while (time.GetElapsedTime(counted) < CensusPeriod);
+            while (time.GetElapsedTime(counted) < period * SweepsPerCensus);
         }
     }
 
@@ -114,11 +116,11 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
         {
             var level = shard.Database.IsExpected ? LogLevel.Error : LogLevel.Debug;
             var isNews = Interlocked.Exchange(ref _lastError, exception.Message) != exception.Message;
-            if (isNews) LogUnusable(logger, level, exception, shard.Database.Name);
+            if (isNews) LogUnusable(logger, level, exception, shard.Database.Name, TableFaults.Explain(exception));
             return default;
         }
     }
 
-    [LoggerMessage(Message = "{Database} has a fault. " + OutboxHealthCheck.Unusable)]
-    private static partial void LogUnusable(ILogger logger, LogLevel level, Exception exception, string database);
+    [LoggerMessage(Message = "{Database} has a fault. {Explanation}")]
+    private static partial void LogUnusable(ILogger logger, LogLevel level, Exception exception, string database, string explanation);
 }

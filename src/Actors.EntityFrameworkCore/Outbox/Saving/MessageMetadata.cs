@@ -8,10 +8,20 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Stores the sender's trace and context in a message, and reads them back.</summary>
 internal static class MessageMetadata
 {
+    /// <summary>The name of the context's value that is the tenant.</summary>
+    internal const string TenantName = "tenant";
+
+    internal const string TenantRule = "Use ids of at most 93 characters, without '/' or control characters.";
+
+    internal static bool IsValidTenant(string id) => Names.IsTag($"{TenantName}:{id}");
+
+    internal static bool HasColumn(DbContext context)
+        => OutboxTable.RequireInModel(context).FindProperty(nameof(OutboxMessage.MetadataJson)) is not null;
+
     /// <exception cref="ActorsSetupException">There is a context, and the model has no column for it.</exception>
     internal static void Capture(DbContext context, OutboxMessage message)
     {
-        var hasColumn = OutboxTable.RequireInModel(context).FindProperty(nameof(OutboxMessage.MetadataJson)) is not null;
+        var hasColumn = HasColumn(context);
         var trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
         message.Context = ActorsContext.Current;
         if (hasColumn) message.MetadataJson = Metadata.Of(trace, message.Context)?.ToJson();
@@ -26,6 +36,18 @@ internal static class MessageMetadata
         }
 
         message.TypeNumber += OutboxMessage.ContextFormat;
+    }
+
+    /// <summary>
+    /// Stores a tenant, or none, with an unsaved message whose sender has set none. <see cref="OutboxMessage.Context"/> stays the
+    /// sender's, by which a repeat of the message is recognized.
+    /// </summary>
+    internal static void SetTenant(OutboxMessage message, string? tenant)
+    {
+        var stored = message.Context.With(TenantName, tenant);
+        var format = stored.Count == 0 ? 0 : OutboxMessage.ContextFormat;
+        message.MetadataJson = Metadata.Of(Metadata.Parse(message.MetadataJson)?.Trace, stored)?.ToJson();
+        message.TypeNumber = (message.TypeNumber % OutboxMessage.ContextFormat) + format;
     }
 
     /// <summary>Returns null if the message has a context that this process cannot read.</summary>

@@ -10,15 +10,15 @@ namespace Actors.EntityFrameworkCore;
 internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
 {
     public Task<List<T>> ReadAsync<T>(Func<IQueryable<OutboxMessage>, IQueryable<T>> query, CancellationToken cancellationToken)
-        => database.QueryAsync(context => query(RowsOf(context)).ToListAsync(cancellationToken), cancellationToken);
+        => database.QueryAsync((context, token) => query(RowsOf(context)).ToListAsync(token), cancellationToken);
 
     public Task<int> UpdateAsync(
         Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, MessageChange change, CancellationToken cancellationToken)
         => database.QueryAsync(
-            context => which(RowsOf(context)).ExecuteUpdateAsync(set => Apply(change, set), cancellationToken), cancellationToken);
+            (context, token) => which(RowsOf(context)).ExecuteUpdateAsync(set => Apply(change, set), token), cancellationToken);
 
     public Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
-        => database.QueryAsync(context => RowsOf(context).Where(which).ExecuteDeleteAsync(cancellationToken), cancellationToken);
+        => database.QueryAsync((context, token) => RowsOf(context).Where(which).ExecuteDeleteAsync(token), cancellationToken);
 
     public async Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
     {
@@ -73,14 +73,14 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
     {
         return database.UseOpenAsync(ReadRowAsync, cancellationToken);
 
-        async Task<long?[]> ReadRowAsync(DbContext context, DbConnection connection)
+        async Task<long?[]> ReadRowAsync(DbContext context, DbConnection connection, CancellationToken token)
         {
             var type = OutboxTable.RequireInModel(context);
             await using var command = connection.CreateCommand();
             var table = DatabaseAddress.TableOf(context, type);
             command.CommandText = query(table, property => DatabaseAddress.ColumnOf(context, type, property));
-            await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            await row.ReadAsync(cancellationToken).ConfigureAwait(false);
+            await using var row = await command.ExecuteReaderAsync(token).ConfigureAwait(false);
+            await row.ReadAsync(token).ConfigureAwait(false);
             return [.. Enumerable.Range(0, row.FieldCount).Select(index => NumberOf(row[index]))];
         }
     }

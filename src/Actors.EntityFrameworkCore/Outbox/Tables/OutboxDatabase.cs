@@ -32,6 +32,9 @@ internal abstract class OutboxDatabase
 
     internal abstract DatabaseFacts Facts { get; }
 
+    /// <summary>The pause between two sweeps that find little.</summary>
+    internal virtual TimeSpan SweepPeriod => OutboxRelay.SweepPeriod;
+
     /// <summary>Call it when the table may have got a message that only a sweep finds.</summary>
     internal virtual void NoteActivity()
     {
@@ -43,14 +46,32 @@ internal abstract class OutboxDatabase
     internal virtual Task WaitForWorkAsync(Func<Task<OutboxCensus?>> count, CancellationToken stopping) => count();
 
     /// <summary>For commands of EF Core.</summary>
-    internal virtual Task<T> QueryAsync<T>(Func<DbContext, Task<T>> query, CancellationToken cancellationToken)
+    internal virtual Task<T> QueryAsync<T>(DatabaseQuery<T> query, CancellationToken cancellationToken)
         => UseAsync(query, cancellationToken);
 
     /// <summary>For commands that bypass EF Core.</summary>
-    internal Task<T> UseOpenAsync<T>(Func<DbContext, DbConnection, Task<T>> use, CancellationToken cancellationToken)
-        => UseAsync(context => ConnectAsync(context, connection => use(context, connection), cancellationToken), cancellationToken);
+    internal Task<T> UseOpenAsync<T>(Func<DbContext, DbConnection, CancellationToken, Task<T>> use, CancellationToken cancellationToken)
+    {
+        return UseAsync(ConnectAsync, cancellationToken);
 
-    protected async Task<T> UseAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
+        async Task<T> ConnectAsync(DbContext context, CancellationToken token)
+        {
+            await context.Database.OpenConnectionAsync(token).ConfigureAwait(false);
+            try
+            {
+                return await use(context, context.Database.GetDbConnection(), token).ConfigureAwait(false);
+            }
+            finally
+            {
+                // A pooled context would keep its connection open for the application's next request.
+                await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    protected abstract Task<T> WithContextAsync<T>(DatabaseQuery<T> query, CancellationToken cancellationToken);
+
+    private async Task<T> UseAsync<T>(DatabaseQuery<T> query, CancellationToken cancellationToken)
     {
         await _connections.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -62,26 +83,13 @@ internal abstract class OutboxDatabase
             _connections.Release();
         }
 
-        async Task<T> UseUnpooledAsync(DbContext context)
+        async Task<T> UseUnpooledAsync(DbContext context, CancellationToken token)
         {
             using var unpooled = UnpooledSqlite.Begin(context);
-            return await use(context).ConfigureAwait(false);
-        }
-    }
-
-    protected abstract Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken);
-
-    protected virtual async Task<T> ConnectAsync<T>(DbContext context, Func<DbConnection, Task<T>> use, CancellationToken cancellationToken)
-    {
-        await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            return await use(context.Database.GetDbConnection()).ConfigureAwait(false);
-        }
-        finally
-        {
-            // A pooled context would keep its connection open for the application's next request.
-            await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+            return await query(context, token).ConfigureAwait(false);
         }
     }
 }
+
+/// <summary>A command of the relay. Its token also ends it after a deadline.</summary>
+internal delegate Task<T> DatabaseQuery<T>(DbContext context, CancellationToken cancellationToken);

@@ -85,6 +85,6 @@ internal sealed class RelayDatabase(OutboxDatabase database)
             return _place = Task.Run(AskAsync);
         }
 
-        Task<string> AskAsync() => database.UseOpenAsync((context, connection) => PlaceOfAsync(context, connection, default), default);
+        Task<string> AskAsync() => database.UseOpenAsync(PlaceOfAsync, CancellationToken.None);
     }
 }

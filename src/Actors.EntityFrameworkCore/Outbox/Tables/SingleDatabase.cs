@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Actors.Hosting;
-using Microsoft.EntityFrameworkCore;
 
 namespace Actors.EntityFrameworkCore;
 
@@ -19,8 +18,8 @@ internal sealed class SingleDatabase(DbContextSource source) : OutboxDatabase
     /// <summary>Whether this is the database with an identity. False until the start of its application has inspected it.</summary>
     internal bool Is(object identity) => identity.Equals(_facts?.Identity);
 
-    protected override Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
-        => source.UseAsync(DbContextSource.NoTenant, use, cancellationToken);
+    protected override Task<T> WithContextAsync<T>(DatabaseQuery<T> query, CancellationToken cancellationToken)
+        => source.UseAsync(DbContextSource.NoTenant, context => query(context, cancellationToken), cancellationToken);
 
     private DatabaseFacts Inspect()
     {

@@ -14,12 +14,31 @@ internal sealed record ShardKey(object Table, string Login = "")
     {
         var identity = DatabaseFacts.IdentityOf(context);
         if (!context.Database.IsRelational() || identity is not string database) return new ShardKey(identity);
-
-        var interceptors = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
-        if (interceptors.OfType<IDbConnectionInterceptor>().Any()) return null;
+        if (HasConnectionInterceptor(context)) return null;
 
         var table = DatabaseAddress.TableOf(context, OutboxTable.RequireInModel(context));
         return new ShardKey($"{table} at '{database}'", DatabaseAddress.LoginOf(context));
+    }
+
+    internal static bool HasConnectionInterceptor(DbContext context)
+    {
+        var interceptors = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
+        return interceptors.OfType<IDbConnectionInterceptor>().Any();
+    }
+
+    internal static ShardKey Of(DbContext context)
+    {
+        if (FromSettings(context) is { } key) return key;
+
+        context.Database.OpenConnection();
+        try
+        {
+            return new ShardKey(RelayDatabase.PlaceOf(context));
+        }
+        finally
+        {
+            context.Database.CloseConnection();
+        }
     }
 
     internal static async Task<ShardKey> OfAsync(DbContext context, CancellationToken cancellationToken)

@@ -1,42 +1,53 @@
 using System.Collections.Immutable;
-using System.Data.Common;
 using System.Threading.Channels;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>The database of one or more tenants. It is swept while it is in use, and otherwise only counted now and then.</summary>
-/// <param name="key">Identifies its table.</param>
-/// <param name="facts">What the context of its first tenant has said about it.</param>
-/// <param name="source">Creates the contexts.</param>
-/// <param name="directory">Has the other databases.</param>
-/// <param name="time">The clock.</param>
-internal sealed class TenantDatabase(
-    ShardKey key, DatabaseFacts facts, DbContextSource source, TenantDirectory directory, TimeProvider time) : OutboxDatabase
+internal sealed class TenantDatabase : OutboxDatabase
 {
     private const long NeverActive = long.MinValue;
 
     /// <summary>How long it is swept after a save. A transaction that somebody else commits has ended by then, as a rule.</summary>
     private static readonly TimeSpan ActiveTime = TimeSpan.FromMinutes(1);
 
-    /// <summary>All outboxes of the process share it, because they usually share the servers.</summary>
-    private static readonly PatientGate IdleCounts = new(places: 4);
+    private static readonly TimeSpan IdlePeriodMin = TimeSpan.FromSeconds(30);
 
-    /// <summary>After an outage, hundreds of idle databases can have messages at once.</summary>
-    private static readonly PatientGate IdleQueries = new(places: 8);
+    /// <summary>The periods grow with the number of databases, so that all of them together cost the same.</summary>
+    private static readonly TimeSpan IdlePeriodPerDatabase = TimeSpan.FromMilliseconds(500);
+
+    /// <inheritdoc cref="IdlePeriodPerDatabase"/>
+    private static readonly TimeSpan SweepPeriodPerDatabase = TimeSpan.FromMilliseconds(100);
 
     private readonly Channel<bool> _wakeUps = Channel.CreateBounded<bool>(1);
-    private readonly UnpooledConnections _unpooled = new();
+    private readonly ShardKey _key;
+    private readonly TenantCalls _calls;
+    private readonly TenantConnections _connections;
+    private readonly TenantDirectory _directory;
+    private readonly TimeProvider _time;
     private long _activeAt = NeverActive;
     private int _failedEntries;
     private bool _hasBeenRead;
+    private volatile bool _isSwept;
 
-    /// <summary>Only the <see cref="TenantDirectory"/> sets it. No tenant sorts first, and is the cheapest to enter.</summary>
+    internal TenantDatabase(
+        TenantLocation location, TenantCalls calls, ConnectionBudget budget, TenantDirectory directory, TimeProvider time, ILogger logger)
+    {
+        (_key, Facts) = location;
+        _calls = calls;
+        _connections = new TenantConnections(budget, time, logger, () => Name) { IsInUse = () => IsActive || _isSwept };
+        _directory = directory;
+        _time = time;
+    }
+
+    /// <summary>Only the <see cref="TenantMap"/> sets it. No tenant sorts first, and is the cheapest to enter.</summary>
     internal ImmutableSortedSet<string> Tenants { get; set; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     internal override string Name => Tenants.Max is null or DbContextSource.NoTenant
-        ? $"The database of {source.Type.Name} outside of any tenant"
-        : $"The database of {source.Type.Name} for the tenant '{Tenants.Max}'";
+        ? $"The database of {_calls.Source.Type.Name} outside of any tenant"
+        : $"The database of {_calls.Source.Type.Name} for the tenant '{Tenants.Max}'";
 
     internal override string Label => LabelOf(Tenants.Max);
 
@@ -51,99 +62,116 @@ internal sealed class TenantDatabase(
         get
         {
             var activeAt = Volatile.Read(ref _activeAt);
-            return activeAt != NeverActive && time.GetElapsedTime(activeAt) < ActiveTime;
+            return activeAt != NeverActive && _time.GetElapsedTime(activeAt) < ActiveTime;
         }
     }
 
-    internal override DatabaseFacts Facts => facts;
+    /// <summary>Whether a query has missed its deadline, and none has succeeded since.</summary>
+    internal bool IsHanging { get; private set; }
+
+    internal override DatabaseFacts Facts { get; }
+
+    /// <summary>With more databases in use than the budget has connections, each sweep needs a new one.</summary>
+    internal override TimeSpan SweepPeriod
+    {
+        get
+        {
+            var active = _directory.Map.Shards.Count(shard => ((TenantDatabase)shard.Database).IsActive);
+            return Longer(OutboxRelay.SweepPeriod, SweepPeriodPerDatabase * active);
+        }
+    }
 
     internal static string LabelOf(string? tenant)
         => tenant is null or DbContextSource.NoTenant ? "the database outside of any tenant" : $"the database of the tenant '{tenant}'";
 
     internal override void NoteActivity()
     {
-        Volatile.Write(ref _activeAt, time.GetTimestamp());
+        Volatile.Write(ref _activeAt, _time.GetTimestamp());
         _wakeUps.Writer.TryWrite(true);
     }
 
     internal override async Task WaitForWorkAsync(Func<Task<OutboxCensus?>> count, CancellationToken stopping)
     {
+        _isSwept = false;
         while (true)
         {
             // Before the activity is read, so that a later one ends the rest.
             _wakeUps.Reader.TryRead(out _);
-            var census = await (IsActive ? count() : IdleCounts.RunAsync(count, stopping)).ConfigureAwait(false);
+            var census = await count().ConfigureAwait(false);
             _hasBeenRead |= census is not null;
             var rest = RestAfter(census);
-            if (IsActive || rest <= OutboxRelay.SweepPeriod) return;
+            _isSwept = IsActive || rest <= OutboxRelay.SweepPeriod;
+            if (_isSwept) return;
 
-            await using var timer = time.CreateTimer(_ => _wakeUps.Writer.TryWrite(true), state: null, rest, Timeout.InfiniteTimeSpan);
+            await using var timer = _time.CreateTimer(_ => _wakeUps.Writer.TryWrite(true), state: null, rest, Timeout.InfiniteTimeSpan);
             await _wakeUps.Reader.ReadAsync(stopping).ConfigureAwait(false);
         }
     }
 
-    internal override Task<T> QueryAsync<T>(Func<DbContext, Task<T>> query, CancellationToken cancellationToken)
+    internal override Task<T> QueryAsync<T>(DatabaseQuery<T> query, CancellationToken cancellationToken)
     {
-        // The messages of a large save can take longer than the active time, and are several times faster with the pool.
-        if (IsActive) Volatile.Write(ref _activeAt, time.GetTimestamp());
-        return UseAsync(context => IsActive ? query(context) : QueryIdleAsync(context), cancellationToken);
-
-        Task<T> QueryIdleAsync(DbContext context)
-            => IdleQueries.RunAsync(() => _unpooled.QueryAsync(context, query, cancellationToken), cancellationToken);
+        // The messages of a large save can take longer than the active time.
+        if (IsActive) Volatile.Write(ref _activeAt, _time.GetTimestamp());
+        return base.QueryAsync(query, cancellationToken);
     }
 
-    protected override async Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
+    protected override async Task<T> WithContextAsync<T>(DatabaseQuery<T> query, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var result = await EnterAnyAsync(query, cancellationToken).ConfigureAwait(false);
+            IsHanging = false;
+            return result;
+        }
+        catch (TimeoutException)
+        {
+            // The next count can be queued behind dozens of queries that hang too.
+            IsHanging = true;
+            throw;
+        }
+    }
+
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    private async Task<T> EnterAnyAsync<T>(DatabaseQuery<T> query, CancellationToken cancellationToken)
     {
         // Read first, because a tenant that has moved is removed before its failure arrives here.
         var hasOtherTenants = Tenants.Count > 1;
-        var isUsed = false;
+        var attempt = new Attempt();
         try
         {
-            return await EnterAsync(NoteUseAsync, cancellationToken).ConfigureAwait(false);
+            return await EnterAsync(query, attempt, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception) when (!isUsed && hasOtherTenants && !cancellationToken.IsCancellationRequested)
+        catch (Exception) when (!attempt.HasReachedTable && hasOtherTenants && !cancellationToken.IsCancellationRequested)
         {
             // Another tenant's save can be waiting for this. A fault that is not the first tenant's own is thrown again.
-            return await EnterAsync(use, cancellationToken).ConfigureAwait(false);
-        }
-
-        Task<T> NoteUseAsync(DbContext context)
-        {
-            isUsed = true;
-            return use(context);
+            return await EnterAsync(query, new Attempt { Passed = attempt.Tenant }, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    protected override Task<T> ConnectAsync<T>(DbContext context, Func<DbConnection, Task<T>> use, CancellationToken cancellationToken)
+    private async Task<T> EnterAsync<T>(DatabaseQuery<T> query, Attempt attempt, CancellationToken cancellationToken)
     {
-        if (IsActive) return base.ConnectAsync(context, use, cancellationToken);
-        return _unpooled.UseAsync(context, use, () => base.ConnectAsync(context, use, cancellationToken), cancellationToken);
-    }
-
-    private async Task<T> EnterAsync<T>(Func<DbContext, Task<T>> use, CancellationToken cancellationToken)
-    {
-        var tenants = Tenants;
+        var tenants = attempt.Passed is { } passed ? Tenants.Remove(passed) : Tenants;
         if (tenants.IsEmpty) throw new InvalidOperationException("No listed tenant has this database any more.");
 
         var failedEntries = Volatile.Read(ref _failedEntries);
-        var tenant = tenants[failedEntries % tenants.Count];
-        var isEntered = false;
+        var tenant = attempt.Tenant = tenants[failedEntries % tenants.Count];
         try
         {
-            return await source.UseAsync(tenant, UseIfUnmovedAsync, cancellationToken).ConfigureAwait(false);
+            return await _calls.UseAsync(tenant, UseIfUnmovedAsync, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
             // A tenant that was just deleted must not close the database to those that share it.
-            if (!isEntered) Interlocked.CompareExchange(ref _failedEntries, failedEntries + 1, failedEntries);
+            if (!attempt.HasReachedTable) Interlocked.CompareExchange(ref _failedEntries, failedEntries + 1, failedEntries);
         }
 
-        Task<T> UseIfUnmovedAsync(DbContext context)
+        Task<T> UseIfUnmovedAsync(DbContext context, CallDeadline deadline)
         {
-            isEntered = true;
-            if (ShardKey.FromSettings(context) is not { } current || current == key) return use(context);
+            attempt.HasReachedTable = ShardKey.FromSettings(context) is not { } current || current == _key;
+            if (attempt.HasReachedTable) return _connections.UseAsync(context, query, deadline);
 
-            directory.Relocate(tenant);
+            _directory.Relocate(tenant, _key);
             throw new InvalidOperationException($"The tenant '{tenant}' has moved to another database, to which the outbox follows it.");
         }
     }
@@ -151,14 +179,26 @@ internal sealed class TenantDatabase(
     private TimeSpan RestAfter(OutboxCensus? census)
     {
         // After a fault, messages may be waiting.
-        var period = census is null && IsExpected ? TenantDirectory.IdlePeriodMin : directory.IdlePeriod;
+        var hasFault = census is null && IsExpected;
+        var period = hasFault ? IdlePeriodMin : Longer(IdlePeriodMin, IdlePeriodPerDatabase * _directory.Map.Shards.Count);
 
         // The random part keeps the databases, and the instances of the application, from counting at the same time.
         var idle = period * (1 - (Random.Shared.NextDouble() / 4));
         if (census?.NextDueAt is not { } dueAt || dueAt == OutboxMessage.Never) return idle;
 
-        var due = DueRange.At(time.GetUtcNow());
+        var due = DueRange.At(_time.GetUtcNow());
         if (due.Contains(dueAt)) return TimeSpan.Zero;
         return TimeSpan.FromMilliseconds(Math.Min(dueAt - due.Now, idle.TotalMilliseconds));
+    }
+
+    /// <summary>One attempt to reach the table through one of its tenants.</summary>
+    private sealed class Attempt
+    {
+        /// <summary>The tenant through which the attempt before it has failed, or null.</summary>
+        internal string? Passed { get; init; }
+
+        internal string? Tenant { get; set; }
+
+        internal bool HasReachedTable { get; set; }
     }
 }

@@ -1,177 +1,263 @@
-using System.Collections.Concurrent;
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
-/// <summary>Knows which tenant has which shard. A shard exists while a listed tenant has its table.</summary>
-internal sealed partial class TenantDirectory(DbContextSource source, TimeProvider time, ILogger logger)
+/// <summary>
+/// The loop that lists the tenants and finds their tables. It alone starts lookups and changes the <see cref="TenantMap"/>. Others ask
+/// it, and wait for the answer.
+/// </summary>
+internal sealed partial class TenantDirectory : IDisposable
 {
-    internal static readonly TimeSpan IdlePeriodMin = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan IdlePeriodPerShard = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ListPeriod = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _gate = new();
-    private readonly Dictionary<string, Tenant> _tenants = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<ShardKey, OutboxShard> _shards = [];
-    private readonly PatientGate _locating = new(places: 16);
-    private long _listings;
+    /// <summary>How often a tenant is entered to see whether it has moved.</summary>
+    private static readonly TimeSpan LocatePeriod = TimeSpan.FromMinutes(10);
 
-    /// <summary>Is raised after a shard was added or removed.</summary>
-    internal event Action? Changed;
+    private static readonly Backoff Retries = new(TickPeriod, ListPeriod);
 
-    internal IReadOnlyList<OutboxShard> Shards => [.. _shards.Values];
+    private readonly Channel<Action> _inbox = Channel.CreateUnbounded<Action>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly CancellationTokenSource _disposal = new();
+    private readonly List<Question> _questions = [];
+    private readonly Lookup _listing = new();
+    private readonly TenantCalls _calls;
+    private readonly TenantLocator _locator;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
 
-    /// <summary>The longest pause between two counts of an idle shard. It grows, so that all of them together cost the same.</summary>
-    internal TimeSpan IdlePeriod => TimeSpan.FromTicks(Math.Max(IdlePeriodMin.Ticks, IdlePeriodPerShard.Ticks * _shards.Count));
+    /// <summary>Numbers the questions and the lookups, so that an answer can require a lookup that has begun after its question.</summary>
+    private long _moment;
 
-    /// <summary>The tenants that have no shard, because they could not be entered.</summary>
-    internal IReadOnlyList<string> Lost
+    private volatile bool _isListMissing;
+
+    internal TenantDirectory(TenantCalls calls, ConnectionBudget budget, TimeProvider time, ILogger logger)
     {
-        get
-        {
-            var lost = _tenants.Values.Where(tenant => tenant is { Key: null, Error: not null, Id: not DbContextSource.NoTenant });
-            lock (_gate) return [.. lost.Select(tenant => tenant.Id)];
-        }
+        _calls = calls;
+        _time = time;
+        _logger = logger;
+        Map = new TenantMap(CreateShard, calls.Source.Type.Name, logger);
+        _locator = new TenantLocator(calls, Map, budget, time);
+        using var unshared = ExecutionContext.SuppressFlow();
+        _ = Task.Run(RunAsync);
+
+        OutboxShard CreateShard(TenantLocation location) => new(new TenantDatabase(location, calls, budget, this, time, logger), logger);
     }
 
-    internal OutboxShard? Find(ShardKey key) => _shards.GetValueOrDefault(key);
+    internal static TimeSpan TickPeriod => TimeSpan.FromSeconds(5);
 
-    /// <summary>Lists the tenants, and finds the tables of the new ones. Several calls can run at once.</summary>
-    /// <param name="ageMax">The tables of the others are found again if they were found at least this long ago.</param>
-    /// <param name="cancellationToken">Cancels the listing.</param>
-    internal async Task RefreshAsync(TimeSpan ageMax, CancellationToken cancellationToken)
+    internal TenantMap Map { get; }
+
+    /// <summary>Whether the latest listing has failed.</summary>
+    internal bool IsListMissing => _isListMissing;
+
+    private string ContextName => _calls.Source.Type.Name;
+
+    /// <summary>The source has no timer, so it needs no disposal.</summary>
+    public void Dispose()
     {
-        var listing = Interlocked.Increment(ref _listings);
-        var listed = await source.ListTenantsAsync(cancellationToken).ConfigureAwait(false);
-        List<Task> locating;
-        lock (_gate)
-        {
-            foreach (var id in listed.Where(id => !string.IsNullOrEmpty(id)).Prepend(DbContextSource.NoTenant)) NoteListed(id, listing);
-
-            // A listing that began earlier can end later, and must not remove the tenants of a newer one.
-            foreach (var gone in _tenants.Values.Where(tenant => tenant.Listing < listing).ToList())
-            {
-                _tenants.Remove(gone.Id);
-                Leave(gone);
-            }
-
-            locating = [.. _tenants.Values.Where(tenant => tenant.Key is null || AgeOf(tenant) >= ageMax).Select(Locate)];
-        }
-
-        await Task.WhenAll(locating).WaitAsync(cancellationToken).ConfigureAwait(false);
+        _inbox.Writer.TryComplete();
+        _disposal.Cancel();
     }
+
+    /// <summary>Starts the lookups that are due. Call it every <see cref="TickPeriod"/> while the host runs.</summary>
+    internal void Tick() => Post(() =>
+    {
+        if (IsDue(_listing, ListPeriod)) _listing.WantedAfter = _moment;
+        foreach (var tenant in Map.Tenants.Where(tenant => IsDue(tenant.Lookup, LocatePeriod))) tenant.Lookup.WantedAfter = _moment;
+    });
 
     /// <summary>Takes a tenant from the shard that is no longer its own, and finds its new one.</summary>
-    internal void Relocate(string id)
+    internal void Relocate(string id, ShardKey left) => Post(() =>
     {
-        lock (_gate)
+        if (Map.FindTenant(id) is not { } tenant || tenant.Key != left) return;
+
+        Map.Leave(tenant);
+        tenant.Lookup.WantedAfter = _moment;
+    });
+
+    /// <summary>Lists the tenants, and waits for the lookups of some of them.</summary>
+    /// <param name="scope">Which tenants.</param>
+    /// <param name="table">The table that the answer is about, or null.</param>
+    /// <param name="cancellationToken">Withdraws the question.</param>
+    /// <exception cref="ObjectDisposedException">The host has ended.</exception>
+    internal Task<DirectoryAnswer> AskAsync(LookupScope scope, ShardKey? table, CancellationToken cancellationToken)
+    {
+        var question = new Question(scope, table, cancellationToken);
+        ObjectDisposedException.ThrowIf(!_inbox.Writer.TryWrite(() => Accept(question)), this);
+        return question.Answer.Task.WaitAsync(cancellationToken);
+    }
+
+    private void Post(Action change) => _inbox.Writer.TryWrite(change);
+
+    private async Task RunAsync()
+    {
+        while (await _inbox.Reader.WaitToReadAsync().ConfigureAwait(false))
         {
-            if (!_tenants.TryGetValue(id, out var tenant)) return;
+            while (_inbox.Reader.TryRead(out var change)) change();
+            if (_disposal.IsCancellationRequested) break;
 
-            Leave(tenant);
-            _ = Locate(tenant);
+            if (_listing.IsWanted) _ = ListAsync(Begin(_listing));
+            foreach (var tenant in Map.Tenants.Where(tenant => tenant.Lookup.IsWanted)) _ = LocateAsync(tenant, Begin(tenant.Lookup));
+            Map.Publish();
+            _questions.RemoveAll(TryAnswer);
         }
+
+        while (_inbox.Reader.TryRead(out var change)) change();
+        foreach (var question in _questions) question.Answer.SetException(new ObjectDisposedException(nameof(TenantDirectory)));
     }
 
-    private TimeSpan AgeOf(Tenant tenant) => time.GetElapsedTime(tenant.LocatedAt);
-
-    private void NoteListed(string id, long listing)
+    private bool IsDue(Lookup lookup, TimeSpan period)
     {
-        if (!_tenants.TryGetValue(id, out var tenant)) _tenants[id] = tenant = new Tenant(id);
-        tenant.Listing = Math.Max(tenant.Listing, listing);
+        if (lookup.IsRunning) return false;
+        if (lookup.EndedAt is not { } endedAt) return true;
+
+        var pause = lookup.Failures == 0 ? period : Retries.After(lookup.Failures);
+        return _time.GetElapsedTime(endedAt) >= pause;
     }
 
-    private Task Locate(Tenant tenant)
+    private long Begin(Lookup lookup)
     {
-        if (!tenant.Locating.IsCompleted) return tenant.Locating;
-
-        // The caller can be in another tenant.
-        using var unshared = ExecutionContext.SuppressFlow();
-        return tenant.Locating = Task.Run(() => LocateAsync(tenant));
+        lookup.IsRunning = true;
+        return ++_moment;
     }
 
-    private async Task LocateAsync(Tenant tenant)
+    private void Accept(Question question)
+    {
+        question.AskedAt = _moment;
+        _questions.Add(question);
+        _listing.WantedAfter = _moment;
+        foreach (var tenant in Map.Tenants.Where(tenant => question.Enters(tenant))) tenant.Lookup.WantedAfter = _moment;
+    }
+
+    /// <summary>Returns whether the question is settled.</summary>
+    private bool TryAnswer(Question question)
+    {
+        if (question.IsWithdrawn) return true;
+
+        var shard = question.Table is { } table ? Map.Find(table) : null;
+        var isFound = shard is not null && question.Scope != LookupScope.New;
+        if (!isFound && !HasLookedUp(question)) return false;
+
+        var isComplete = _listing.Error is null && Map.Tenants.All(tenant => tenant.IsAccountedFor);
+        var tenant = isComplete ? shard?.Database.Tenant : null;
+        question.Answer.SetResult(new DirectoryAnswer(shard, tenant, isComplete));
+        return true;
+    }
+
+    private bool HasLookedUp(Question question)
+    {
+        // A list that hangs would otherwise delay every save until its next deadline.
+        var isListHanging = _listing.Error is TimeoutException && question.Scope == LookupScope.New;
+        if (isListHanging) return true;
+
+        return _listing.BeganAt > question.AskedAt && !Map.Tenants.Any(question.WaitsFor);
+    }
+
+    private async Task ListAsync(long beganAt)
     {
         try
         {
-            var (key, facts) = await _locating.RunAsync(() => InspectAsync(tenant.Id), CancellationToken.None).ConfigureAwait(false);
-            lock (_gate) Join(tenant, key, facts);
+            var listed = await _calls.ListAsync(_disposal.Token).ConfigureAwait(false);
+            List<string> ids = [.. listed];
+            Post(() => EndListing(beganAt, ids, error: null));
         }
         catch (Exception exception)
         {
-            var level = tenant.Id == DbContextSource.NoTenant ? LogLevel.Debug : LogLevel.Error;
-            if (tenant.Error != exception.Message) LogNotEntered(logger, level, exception, source.Type.Name, tenant.Id);
-            tenant.Error = exception.Message;
+            Post(() => EndListing(beganAt, ids: null, exception));
         }
     }
 
-    /// <summary>Only a new table needs the second context, which tells whether all share one connection.</summary>
-    private Task<(ShardKey Key, DatabaseFacts Facts)> InspectAsync(string id) => source.UseAsync(
-        id,
-        async one =>
+    private void EndListing(long beganAt, List<string>? ids, Exception? error)
+    {
+        var isNews = _listing.End(beganAt, _time.GetTimestamp(), error);
+        _isListMissing = error is not null;
+        if (isNews) LogNotListed(_logger, error!, ContextName);
+        if (ids is not null) Map.SetListed(ids);
+    }
+
+    private async Task LocateAsync(ListedTenant tenant, long beganAt)
+    {
+        try
         {
-            var key = await ShardKey.OfAsync(one, CancellationToken.None).ConfigureAwait(false);
-            if (Find(key) is { } known) return (key, known.Database.Facts);
-
-            var inspecting = source.UseAsync(id, other => Task.FromResult(DatabaseFacts.Of(one, other)), CancellationToken.None);
-            return (key, await inspecting.ConfigureAwait(false));
-        },
-        CancellationToken.None);
-
-    private void Join(Tenant tenant, ShardKey key, DatabaseFacts facts)
-    {
-        tenant.LocatedAt = time.GetTimestamp();
-        tenant.Error = null;
-        if (tenant.Key == key || _tenants.GetValueOrDefault(tenant.Id) != tenant) return;
-
-        Leave(tenant);
-        tenant.Key = key;
-        var shard = Find(key) ?? new OutboxShard(new TenantDatabase(key, facts, source, this, time), logger);
-        var database = (TenantDatabase)shard.Database;
-        database.Tenants = database.Tenants.Add(tenant.Id);
-        if (_shards.TryAdd(key, shard)) Changed?.Invoke();
+            var location = await _locator.LocateAsync(tenant.Id, _disposal.Token).ConfigureAwait(false);
+            Post(() => EndLocating(tenant, beganAt, location, error: null));
+        }
+        catch (Exception exception)
+        {
+            Post(() => EndLocating(tenant, beganAt, location: null, exception));
+        }
     }
 
-    private void Leave(Tenant tenant)
+    private void EndLocating(ListedTenant tenant, long beganAt, TenantLocation? location, Exception? error)
     {
-        if (tenant.Key is not { } key) return;
+        // The tenant has left the list meanwhile.
+        if (Map.FindTenant(tenant.Id) != tenant) return;
 
-        tenant.Key = null;
-        var shard = _shards[key];
-        var database = (TenantDatabase)shard.Database;
-        database.Tenants = database.Tenants.Remove(tenant.Id);
-        if (!database.Tenants.IsEmpty) return;
-
-        _shards.TryRemove(key, out _);
-        if (shard.Census?.Pending > 0 || database.IsActive) LogLeft(logger, source.Type.Name, tenant.Id);
-        Changed?.Invoke();
+        var isNews = tenant.Lookup.End(beganAt, _time.GetTimestamp(), error);
+        var level = tenant.IsAbsent ? LogLevel.Debug : LogLevel.Error;
+        if (isNews) LogNotEntered(_logger, level, error!, ContextName, tenant.Id);
+        if (location is not null) Map.Join(tenant, location);
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "The outbox of {Context} cannot list the tenants, so it serves only those that it knows. It keeps trying.")]
+    private static partial void LogNotListed(ILogger logger, Exception exception, string context);
 
     [LoggerMessage(
         Message = "The outbox cannot create a {Context} for the tenant '{Tenant}', so it may not deliver that tenant's messages. "
-            + "It tries again once a minute.")]
+            + "It keeps trying.")]
     private static partial void LogNotEntered(ILogger logger, LogLevel level, Exception exception, string context, string tenant);
 
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The outbox of {Context} leaves the database of the tenant '{Tenant}', which is no longer listed or has moved. That "
-            + "database may still have messages. They are delivered when a listed tenant has it again.")]
-    private static partial void LogLeft(ILogger logger, string context, string tenant);
-
-    private sealed class Tenant(string id)
+    private sealed class Question(LookupScope scope, ShardKey? table, CancellationToken withdrawal)
     {
-        internal string Id => id;
+        internal LookupScope Scope => scope;
 
-        /// <summary>The number of the latest listing that had it.</summary>
-        internal long Listing { get; set; }
+        internal ShardKey? Table => table;
 
-        /// <summary>Null until its table is known.</summary>
-        internal ShardKey? Key { get; set; }
+        internal long AskedAt { get; set; }
 
-        internal long LocatedAt { get; set; }
+        internal bool IsWithdrawn => withdrawal.IsCancellationRequested;
 
-        internal Task Locating { get; set; } = Task.CompletedTask;
+        internal TaskCompletionSource<DirectoryAnswer> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        /// <summary>Why the latest attempt to find its table has failed, or null.</summary>
-        internal string? Error { get; set; }
+        /// <summary>Whether it needs a lookup of the tenant that begins after it.</summary>
+        internal bool Enters(ListedTenant tenant) => scope switch
+        {
+            LookupScope.All => true,
+            LookupScope.Unlocated => tenant.Key is null,
+            _ => false,
+        };
+
+        internal bool WaitsFor(ListedTenant tenant)
+        {
+            var lookup = tenant.Lookup;
+            if (tenant.Key is null && lookup.Error is null) return true;
+
+            // The search for a moved tenant follows, and must not wait for one that is known to hang.
+            if (scope == LookupScope.Unlocated && lookup.Error is TimeoutException) return false;
+            return Enters(tenant) && lookup.BeganAt <= AskedAt;
+        }
     }
 }
+
+/// <summary>Which tenants a question to the directory enters, after it has listed them.</summary>
+internal enum LookupScope
+{
+    Unknown = 0,
+
+    /// <summary>Those that have not been entered yet. The answer waits for all of them, because any can share the table.</summary>
+    New = 1,
+
+    /// <summary>Also those whose lookups have failed. The answer comes as soon as the table is found.</summary>
+    Unlocated = 2,
+
+    /// <summary>All, because one can have moved. The answer comes as soon as the table is found.</summary>
+    All = 3,
+}
+
+/// <summary>What the directory knows about a table.</summary>
+/// <param name="Shard">Its shard; null if no listed tenant is known to have it.</param>
+/// <param name="Tenant">The only tenant that has it; null if it is shared, or the directory is incomplete.</param>
+/// <param name="IsComplete">Whether the listing has succeeded, and the table of each tenant is known.</param>
+internal sealed record DirectoryAnswer(OutboxShard? Shard, string? Tenant, bool IsComplete);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Looks for failed messages in the databases of tenants, one by one. A slow one is passed, and can answer later.</summary>
-internal sealed partial class TenantFailures(TenantDirectory directory, ILogger logger)
+internal sealed partial class TenantFailures(TenantMap map, ILogger logger)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
 
@@ -26,7 +26,7 @@ internal sealed partial class TenantFailures(TenantDirectory directory, ILogger 
         if (readings.Find(reading => reading.Messages.Count > 0) is { } found) return new LocatedMessage(found.Shard, found.Messages[0]);
 
         var silent = readings.Find(reading => reading.IsSilent)?.Shard
-            ?? directory.Shards.FirstOrDefault(shard => shard.HasFailures && shard.IsUnreachable);
+            ?? map.Shards.FirstOrDefault(shard => shard.HasFailures && shard.IsUnreachable);
         if (silent is null) return null;
         throw new IOException($"The message {id} may be in {silent.Database.Label}, which cannot be read. Try again when it can.");
 
@@ -38,7 +38,7 @@ internal sealed partial class TenantFailures(TenantDirectory directory, ILogger 
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(giveUp);
         var token = over.Token;
-        var shards = directory.Shards.Where(shard => shard.HasFailures && !shard.IsUnreachable);
+        var shards = map.Shards.Where(shard => shard.HasFailures && !shard.IsUnreachable);
         List<(OutboxShard Shard, Task<List<OutboxMessage>?> Answer)> asked = [];
         HashSet<OutboxShard> passed = [];
         foreach (var shard in shards.OrderBy(shard => shard.Census?.OldestSince ?? long.MaxValue).TakeWhile(_ => NeedsMore()))

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
@@ -6,31 +7,33 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>The outbox of a context whose table depends on the tenant. The README beside it has the safety argument.</summary>
-internal sealed partial class TenantShards : IOutboxShards
+internal sealed class TenantShards : IOutboxShards, IDisposable
 {
-    private static readonly TimeSpan ListPeriod = TimeSpan.FromMinutes(1);
+    /// <summary>How long a save waits for the directory. That is enough for a lookup that hangs, and one more after it.</summary>
+    private static readonly TimeSpan SaveTimeout = CallDeadline.ForLookup * 2.5;
 
-    /// <summary>How often a tenant is entered to see whether it has moved.</summary>
-    private static readonly TimeSpan LocatePeriod = TimeSpan.FromMinutes(10);
+    /// <summary>For this time after a search for a table has entered all tenants in vain, no other search for it does.</summary>
+    private static readonly TimeSpan MissMemory = TimeSpan.FromSeconds(10);
 
+    private readonly ConcurrentDictionary<ShardKey, long> _misses = [];
     private readonly DbContextSource _source;
     private readonly TenantDirectory _directory;
-    private readonly TenantSearch _search;
     private readonly TenantFailures _failures;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly TimeProvider _deadlines;
 
-    /// <summary>Why the latest listing has failed, or null.</summary>
-    private string? _listError;
-
-    internal TenantShards(DbContextSource source, TimeProvider time, ILogger logger)
+    /// <param name="source">Creates the contexts.</param>
+    /// <param name="budget">Has the connections.</param>
+    /// <param name="time">The host's clock.</param>
+    /// <param name="deadlines">The clock of deadlines.</param>
+    /// <param name="logger">The outbox's log.</param>
+    internal TenantShards(DbContextSource source, ConnectionBudget budget, TimeProvider time, TimeProvider deadlines, ILogger logger)
     {
         _source = source;
-        _directory = new TenantDirectory(source, time, logger);
-        _search = new TenantSearch(_directory);
-        _failures = new TenantFailures(_directory, logger);
+        _directory = new TenantDirectory(new TenantCalls(source, deadlines), budget, time, logger);
+        _failures = new TenantFailures(_directory.Map, logger);
         _time = time;
-        _logger = logger;
+        _deadlines = deadlines;
     }
 
     public OutboxStatus Status
@@ -44,18 +47,22 @@ internal sealed partial class TenantShards : IOutboxShards
 
     public bool AreSweptSeldom => true;
 
-    public IReadOnlyList<OutboxShard> All => _directory.Shards;
+    public IReadOnlyList<OutboxShard> All => _directory.Map.Shards;
 
     public IReadOnlyList<string> Unreadable
     {
         get
         {
-            var down = All.Where(shard => shard.IsUnreachable && shard.Database.IsExpected).Select(shard => shard.Database.Label);
-            List<string> places = [.. down, .. _directory.Lost.Select(TenantDatabase.LabelOf)];
-            if (_listError is not null) places.Add("the list of tenants");
+            var down = All.Where(IsDown).Select(shard => shard.Database.Label);
+            List<string> places = [.. down, .. _directory.Map.Lost.Select(TenantDatabase.LabelOf)];
+            if (_directory.IsListMissing) places.Add("the list of tenants");
             return places;
         }
     }
+
+    internal string ContextName => _source.Type.Name;
+
+    public void Dispose() => _directory.Dispose();
 
     public Task<FailureList> ListFailedAsync(int limit, CancellationToken giveUp) => _failures.ListAsync(limit, giveUp);
 
@@ -82,48 +89,81 @@ internal sealed partial class TenantShards : IOutboxShards
     public bool Serves(DbContext context, bool isOwn)
     {
         if (isOwn) return true;
-        return ShardKey.FromSettings(context) is { } key && _search.FindAsync(key).GetAwaiter().GetResult() is not null;
+        return ShardKey.FromSettings(context) is { } key && FindAsync(key).GetAwaiter().GetResult() is not null;
     }
 
     public Task RunAsync(Func<OutboxShard, CancellationToken, Task> serve, CancellationToken stopping)
-        => Task.WhenAll(ServeAllAsync(serve, stopping), ListAsync(stopping));
+        => Task.WhenAll(ServeAllAsync(serve, stopping), TickAsync(stopping));
 
-    public Task RefreshAsync(CancellationToken cancellationToken) => _directory.RefreshAsync(TimeSpan.MaxValue, cancellationToken);
+    public Task RefreshAsync(CancellationToken cancellationToken)
+        => _directory.AskAsync(LookupScope.Unlocated, table: null, cancellationToken);
 
     public Task<OutboxStatus> CheckAsync(CancellationToken cancellationToken) => Task.FromResult(Status);
+
+    /// <exception cref="ActorsSetupException">No listed tenant is known to have the table.</exception>
+    internal async Task<OutboxShard> RequireAsync(ShardKey key)
+        => await FindAsync(key).ConfigureAwait(false) ?? throw new ActorsSetupException(
+            $"This {ContextName} saves its messages in {key.Table}, but no listed tenant has that table, so nothing would deliver "
+            + "them. Nothing was saved. Make sure that ListAsync returns a new tenant before its first message, and that the context is "
+            + "created only after EnterAsync has selected the tenant. If one of them has failed or hangs, the log says so.");
+
+    /// <summary>Says who has a table, according to a listing that begins after this call.</summary>
+    internal async Task<DirectoryAnswer> ConfirmAsync(ShardKey key)
+    {
+        using var deadline = new CancellationTokenSource(SaveTimeout, _deadlines);
+        return await AskAsync(LookupScope.New, key, deadline.Token).ConfigureAwait(false);
+    }
+
+    private static bool IsDown(OutboxShard shard)
+    {
+        var database = (TenantDatabase)shard.Database;
+        return database.IsExpected && (shard.IsUnreachable || database.IsHanging);
+    }
 
     private static ActorsSetupException NeedsInterceptors(DbContext context) => new(
         $"The options of this {context.GetType().Name} were built by hand and have a connection interceptor, so the outbox cannot tell "
         + "its tenant's database. Register it with AddDbContext, and pass the options of its constructor to DbContext.");
 
-    private async Task<OutboxShard> RequireAsync(ShardKey key)
-        => await _search.FindAsync(key).ConfigureAwait(false) ?? throw new ActorsSetupException(
-            $"This {_source.Type.Name} saves its messages in {key.Table}, but no listed tenant has that table, so nothing would deliver "
-            + "them. Nothing was saved. Make sure that ListAsync returns a new tenant before its first message, and that the context is "
-            + "created only after EnterAsync has selected the tenant. If EnterAsync has failed, the log says why.");
-
-    private async Task ListAsync(CancellationToken stopping)
+    /// <summary>Returns null if no listed tenant is known to have the table.</summary>
+    private async Task<OutboxShard?> FindAsync(ShardKey key)
     {
-        while (true)
-        {
-            // A tenant that hangs must not stop the next listing.
-            var pause = Task.Delay(ListPeriod, _time, stopping);
-            await Task.WhenAny(TryRefreshAsync(stopping), pause).ConfigureAwait(false);
-            await pause.ConfigureAwait(false);
-        }
+        if (_directory.Map.Find(key) is { } known) return known;
+
+        using var deadline = new CancellationTokenSource(SaveTimeout, _deadlines);
+        var amongNew = await AskAsync(LookupScope.Unlocated, key, deadline.Token).ConfigureAwait(false);
+        if (amongNew.Shard is not null || HasMissedLately(key)) return amongNew.Shard;
+
+        var amongAll = await AskAsync(LookupScope.All, key, deadline.Token).ConfigureAwait(false);
+        if (amongAll.Shard is null) _misses[key] = _time.GetTimestamp();
+        return amongAll.Shard;
     }
 
-    private async Task TryRefreshAsync(CancellationToken stopping)
+    private bool HasMissedLately(ShardKey key)
+    {
+        foreach (var old in _misses.Where(miss => _time.GetElapsedTime(miss.Value) >= MissMemory)) _misses.TryRemove(old);
+        return _misses.ContainsKey(key);
+    }
+
+    /// <summary>After the deadline, it returns what is known so far.</summary>
+    private async Task<DirectoryAnswer> AskAsync(LookupScope scope, ShardKey key, CancellationToken deadline)
     {
         try
         {
-            await _directory.RefreshAsync(LocatePeriod, stopping).ConfigureAwait(false);
-            _listError = null;
+            deadline.ThrowIfCancellationRequested();
+            return await _directory.AskAsync(scope, key, deadline).ConfigureAwait(false);
         }
-        catch (Exception exception) when (!stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            if (_listError != exception.Message) LogNotListed(_logger, exception, _source.Type.Name);
-            _listError = exception.Message;
+            return new DirectoryAnswer(_directory.Map.Find(key), Tenant: null, IsComplete: false);
+        }
+    }
+
+    private async Task TickAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            _directory.Tick();
+            await Task.Delay(TenantDirectory.TickPeriod, _time, stopping).ConfigureAwait(false);
         }
     }
 
@@ -132,7 +172,7 @@ internal sealed partial class TenantShards : IOutboxShards
     {
         var changes = Channel.CreateBounded<bool>(1);
         var served = new Dictionary<OutboxShard, ServedShard>();
-        _directory.Changed += () => changes.Writer.TryWrite(true);
+        _directory.Map.Changed += () => changes.Writer.TryWrite(true);
         try
         {
             while (true)
@@ -155,11 +195,6 @@ internal sealed partial class TenantShards : IOutboxShards
             await Task.WhenAll(served.Values.Select(relay => relay.EndAsync())).ConfigureAwait(false);
         }
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        Message = "The outbox of {Context} cannot list the tenants, so it serves only those that it knows. It tries again once a minute.")]
-    private static partial void LogNotListed(ILogger logger, Exception exception, string context);
 
     /// <summary>The running relay of one shard.</summary>
     private sealed class ServedShard : IDisposable

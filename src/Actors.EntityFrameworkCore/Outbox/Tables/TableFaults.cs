@@ -1,0 +1,28 @@
+using System.Data.Common;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>Tells an operator what to do about a query of the relay that has failed.</summary>
+internal static class TableFaults
+{
+    private const string Unusable = "The table actors_outbox cannot be used, so no messages are delivered. ";
+
+    /// <summary>The SQL states of an unknown table, schema or column, in PostgreSQL and in MySQL.</summary>
+    private static readonly string[] MissingStates = ["42P01", "3F000", "42703", "42S02", "42S22"];
+
+    /// <summary>The same for SQLite, SQL Server and Oracle, whose drivers have no SQL state.</summary>
+    private static readonly string[] MissingTexts =
+        ["no such table", "no such column", "Invalid object name", "Invalid column name", "ORA-00942", "ORA-00904"];
+
+    internal static string Explain(Exception exception) => IsMissing(exception)
+        ? $"{Unusable}The table or one of its columns does not exist. Add a migration and apply it."
+        : $"{Unusable}The exception has the cause. The outbox keeps trying.";
+
+    private static bool IsMissing(Exception? exception) => exception switch
+    {
+        null => false,
+        DbException { SqlState: { } state } => MissingStates.Contains(state),
+        DbException => MissingTexts.Any(text => exception.Message.Contains(text, StringComparison.Ordinal)),
+        _ => IsMissing(exception.InnerException),
+    };
+}
