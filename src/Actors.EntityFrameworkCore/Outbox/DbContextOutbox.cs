@@ -35,12 +35,15 @@ internal sealed class DbContextOutbox : IDisposable
         ContextType = source.Type;
         _tenants = source.HasTenants ? CreateTenantShards() : null;
         Shards = (IOutboxShards?)_tenants ?? new SingleShard(source, _logger);
+        var stamps = _tenants is null ? null : new TenantStamps(_tenants, _logger);
         Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), ContextType.Name, () => Shards.Status, _time);
         Writer = new OutboxWriter(Shards, _cipher, _time, services.GetService<ILocalTargets>, _logger)
         {
             IsInTestHost = HostKinds.Of(services) == HostKind.Test,
+            Stamps = stamps,
         };
         Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher(), new SavedRows()];
+        if (stamps is not null) Interceptors = [.. Interceptors, stamps];
     }
 
     /// <summary>Is raised when this process has stored the failure of a message.</summary>

@@ -16,12 +16,17 @@ public sealed class OutboxBuilder
     /// <summary>Null if the health check is left out.</summary>
     internal IReadOnlyList<string>? HealthCheckTags { get; private set; } = [];
 
-    /// <summary>Delivers messages from the database of each tenant, also of tenants that are created later.</summary>
+    /// <summary>
+    /// Delivers messages from the database of each tenant, also of tenants that are created later. A message without a tenant gets the
+    /// only tenant of its database. Unless you register an <see cref="IActorsFilter"/>, jobs, steps and subscribers enter their tenant
+    /// through <typeparamref name="TTenants"/>.
+    /// </summary>
     /// <typeparam name="TTenants">Lists and enters the tenants. It is added as a scoped service, unless you have registered it.</typeparam>
     public OutboxBuilder UseTenants<TTenants>()
         where TTenants : class, IOutboxTenants
     {
         _services.TryAddScoped<TTenants>();
+        _services.AddActorsFilter<OutboxTenantFilter<TTenants>>();
         Tenants = typeof(TTenants);
         return this;
     }

@@ -56,9 +56,9 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
         _app.IsListed = _ => false;
         var instance = await _app.StartInstanceAsync();
 
-        var refusal = await Assert.ThrowsAsync<DbUpdateException>(() => SendAsync(instance, "hidden", "a"));
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => SendAsync(instance, "hidden", "a"));
 
-        Assert.Contains("no listed tenant has that table", refusal.InnerException!.Message, StringComparison.Ordinal);
+        Assert.Contains("no listed tenant has that table", refusal.Message, StringComparison.Ordinal);
         await TenantApp.SaveAsync(instance, "hidden", books => Assert.Empty(books.Set<OutboxMessage>()));
     }
 
@@ -128,6 +128,7 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
             for (var target = 0; target < 40; target++) books.SendCommand($"{_journal}-{target}", new Append("a"));
         });
         await Task.WhenAll(_app.AddAsync("slow and new"), _app.AddAsync("quick and new"));
+        using var context = ActorsContext.Set("tenant", "quick");
         await SendAsync(instance, "quick", "a");
         await _app.WaitForEntriesAsync(_journal, "first", "a");
         await SendAsync(instance, "quick and new", "b");
@@ -221,7 +222,7 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
         Assert.Equal(("failing", "ada"), (failed.Tenant, failed.Context["user"]));
         await Eventually.ReadAsync(
             () => Task.FromResult(GuestTests.WarningsOf(instance)),
-            lines => lines.Any(line => line.Contains("""(tenant 'failing', context {"user":"ada"})""")));
+            lines => lines.Any(line => line.Contains("""(tenant 'failing', context {"tenant":"failing","user":"ada"})""")));
     }
 
     [Fact]

@@ -24,6 +24,9 @@ internal sealed partial class OutboxWriter(
     /// <summary>Whether this is a test host, whose contexts may have options that were built by hand.</summary>
     internal bool IsInTestHost { get; init; }
 
+    /// <summary>Null if the outbox has no tenants.</summary>
+    internal TenantStamps? Stamps { get; init; }
+
     internal DateTimeOffset Now => time.GetUtcNow();
 
     /// <summary>Whether the messages stay in their table, for the test to read.</summary>
@@ -61,6 +64,7 @@ internal sealed partial class OutboxWriter(
         var hasGuard = FindGuard(context) is not null;
         var shard = shards?.FindForMessage(context, isGuarded: hasGuard && context.Database.IsRelational());
         shard?.RequireReach(context);
+        Stamps?.Add(context, message, isIntercepted: hasGuard);
         var now = Now;
         message.Id = Guid.CreateVersion7();
         message.Since = now.ToUnixTimeMilliseconds();

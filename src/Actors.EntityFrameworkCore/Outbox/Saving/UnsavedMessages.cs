@@ -43,6 +43,8 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
         return true;
     }
 
+    internal List<OutboxMessage> ListUnsaved() => _all.FindAll(IsUnsaved);
+
     /// <summary>Returns the messages of the save in progress, or of the one that has just succeeded.</summary>
     internal List<OutboxMessage> ListTracked() => _all.FindAll(message => context.Entry(message).State != EntityState.Detached);
 

@@ -1,0 +1,137 @@
+using System.Runtime.CompilerServices;
+using Actors.Hosting;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.Logging;
+
+namespace Actors.EntityFrameworkCore;
+
+/// <summary>
+/// Gives a message without a tenant the one of its database, when it is saved. The row keeps it, so every delivery has the same.
+/// </summary>
+internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) : SaveChangesInterceptor
+{
+    /// <summary>The saves that have passed this interceptor. A later interceptor can still add messages to them.</summary>
+    private readonly ConditionalWeakTable<DbContext, Save> _saves = [];
+
+    private int _hasWarnedOfColumn;
+    private int _hasWarnedOfDirectory;
+
+    public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
+    {
+        var context = eventData.Context!;
+        var save = Begin(context);
+        var messages = ListWithoutTenant(context);
+        if (messages.Count > 0) Stamp(context, messages, save);
+        return result;
+    }
+
+    public override async ValueTask<InterceptionResult<int>> SavingChangesAsync(
+        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+    {
+        var context = eventData.Context!;
+        var save = Begin(context);
+        var messages = ListWithoutTenant(context);
+        if (messages.Count == 0 || !HasColumn(context)) return result;
+
+        var table = await ShardKey.OfAsync(context, cancellationToken).ConfigureAwait(false);
+        var tenant = await FindTenantAsync(table).WaitAsync(cancellationToken).ConfigureAwait(false);
+        save.Found = new Owner(table, tenant);
+        foreach (var message in messages) MessageMetadata.SetTenant(message, tenant);
+        return result;
+    }
+
+    public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
+    {
+        _saves.Remove(eventData.Context!);
+        return result;
+    }
+
+    public override ValueTask<int> SavedChangesAsync(
+        SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default)
+        => new(SavedChanges(eventData, result));
+
+    /// <summary>Call it for each new message. It waits for the directory only if this interceptor may not see the message.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="isIntercepted">Whether the context has the interceptors of the outbox.</param>
+    internal void Add(DbContext context, OutboxMessage message, bool isIntercepted)
+    {
+        if (HasTenant(message)) return;
+
+        var isSaving = _saves.TryGetValue(context, out var save) && save.Use == context.ContextId;
+        if (isSaving) Stamp(context, [message], save!);
+        else if (!isIntercepted) Stamp(context, [message], Begin(context));
+    }
+
+    private static bool HasTenant(OutboxMessage message) => message.Context.ContainsKey(MessageMetadata.TenantName);
+
+    private static List<OutboxMessage> ListWithoutTenant(DbContext context)
+        => DbContextEvents.Find(context)?.Unsaved.ListUnsaved().FindAll(message => !HasTenant(message)) ?? [];
+
+    private Save Begin(DbContext context)
+    {
+        var save = new Save(context.ContextId);
+        _saves.AddOrUpdate(context, save);
+        return save;
+    }
+
+    private void Stamp(DbContext context, List<OutboxMessage> messages, Save save)
+    {
+        if (!HasColumn(context)) return;
+
+        var table = ShardKey.Of(context);
+        if (save.Found?.Table != table) save.Found = new Owner(table, FindTenantAsync(table).GetAwaiter().GetResult());
+        foreach (var message in messages) MessageMetadata.SetTenant(message, save.Found.Tenant);
+    }
+
+    private bool HasColumn(DbContext context)
+    {
+        if (MessageMetadata.HasColumn(context)) return true;
+        if (Interlocked.Exchange(ref _hasWarnedOfColumn, 1) == 0) LogNoColumn(logger, context.GetType().Name);
+        return false;
+    }
+
+    /// <summary>Returns null if the table does not tell the tenant.</summary>
+    /// <exception cref="ActorsSetupException">No listed tenant has the table, or the id of its tenant is invalid.</exception>
+    private async Task<string?> FindTenantAsync(ShardKey table)
+    {
+        var shard = await shards.RequireAsync(table).ConfigureAwait(false);
+        var isShared = shard.Database.Tenant is null;
+        if (isShared) return null;
+
+        // Another tenant can have joined the table since the latest listing, and this can be its save.
+        var answer = await shards.ConfirmAsync(table).ConfigureAwait(false);
+        var hasWarned = Interlocked.Exchange(ref _hasWarnedOfDirectory, answer.IsComplete ? 0 : 1) == 1;
+        if (!answer.IsComplete && !hasWarned) LogIncomplete(logger, shards.ContextName);
+        if (answer.Tenant is not { } tenant) return null;
+        if (MessageMetadata.IsValidTenant(tenant)) return tenant;
+
+        throw new ActorsSetupException(
+            $"The listed tenant '{tenant}' cannot be the tenant of a message, so nothing was saved. {MessageMetadata.TenantRule}");
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The outbox of {Context} has no column for the ActorsContext, so its messages are saved without a tenant. "
+            + "Call modelBuilder.AddActors() in OnModelCreating, and add a migration.")]
+    private static partial void LogNoColumn(ILogger logger, string context);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The outbox of {Context} cannot list or enter all tenants, so it cannot tell which of them share a database. Until it "
+            + "can, messages are saved without a tenant. To avoid that, set the tenant in the ActorsContext.")]
+    private static partial void LogIncomplete(ILogger logger, string context);
+
+    /// <summary>A table, and its only tenant or null.</summary>
+    private sealed record Owner(ShardKey Table, string? Tenant);
+
+    /// <summary>One save. If it fails, it is remembered until the next one, which stamps all its messages again.</summary>
+    private sealed class Save(DbContextId use)
+    {
+        /// <summary>Tells the requests apart that a pooled context serves.</summary>
+        internal DbContextId Use => use;
+
+        internal Owner? Found { get; set; }
+    }
+}
