@@ -52,7 +52,7 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
     public async Task The_tenant_of_the_context_wins()
     {
         await _app.AddAsync("acme");
-        using var context = ActorsContext.Set("tenant", "chosen");
+        using var context = ActorsContext.SetTenant("chosen");
 
         Assert.Equal("chosen", await SaveAndReadTenantAsync(_app.NewInstance(), "acme"));
     }
@@ -154,7 +154,7 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
         OutboxMessage? latest = null;
         await TenantApp.SaveAsync(
             instance, tenant, books => latest = books.Set<OutboxMessage>().AsNoTracking().OrderBy(row => row.Sequence).Last());
-        return MessageMetadata.Read(latest!)!.Context?.GetValueOrDefault("tenant");
+        return MessageMetadata.Read(latest!)!.Context?.Tenant;
     }
 
     private async Task<string?> SaveAndReadTenantAsync(IHost instance, string? tenant)

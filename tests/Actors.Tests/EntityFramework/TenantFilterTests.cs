@@ -14,7 +14,7 @@ public sealed class TenantFilterTests
     [Theory]
     [InlineData(false, "entered")]
     [InlineData(true, "filtered")]
-    public async Task A_job_runs_in_its_tenant_which_the_applications_filter_selects_if_there_is_one(bool hasFilter, string expected)
+    public async Task Jobs_with_one_key_each_run_in_their_tenant_which_an_own_filter_selects_instead(bool hasFilter, string expected)
     {
         using var folder = new TempFolder();
         var runs = new ConcurrentQueue<string>();
@@ -32,11 +32,12 @@ public sealed class TenantFilterTests
             request.ServiceProvider.GetRequiredService<Selection>().Select(tenant, "request");
             var books = request.ServiceProvider.GetRequiredService<Books>();
             await books.Database.EnsureCreatedAsync(Cancel);
-            books.Enqueue(new Reindexing());
+            books.Enqueue(new Reindexing(), new() { Key = "reindex-1", Replace = true, Delay = TimeSpan.FromHours(1) });
             await books.SaveChangesAsync(Cancel);
         }
 
         await host.SettleAsync(cancellationToken: Cancel);
+        await host.AdvanceAsync(TimeSpan.FromHours(2));
 
         Assert.Equal([$"acme: {expected} acme", $"bolt: {expected} bolt"], runs.Order());
 
@@ -85,7 +86,7 @@ public sealed class TenantFilterTests
     {
         public Task RunAsync(Reindexing input, JobContext job, CancellationToken cancellationToken)
         {
-            runs.Enqueue($"{job.Context.GetValueOrDefault("tenant")}: {string.Join(", ", selection.History)}");
+            runs.Enqueue($"{job.Context.Tenant}: {string.Join(", ", selection.History)}");
             return Task.CompletedTask;
         }
     }

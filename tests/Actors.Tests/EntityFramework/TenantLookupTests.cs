@@ -187,7 +187,7 @@ public sealed class TenantLookupTests(SqliteBooks silo) : IAsyncDisposable
 
     private async Task SendAsync(IHost instance, string tenant, string text)
     {
-        using var context = ActorsContext.Set("tenant", tenant);
+        using var context = ActorsContext.SetTenant(tenant);
         await TenantApp.SaveAsync(instance, tenant, books => books.SendCommand(_journal, new Append(text)));
     }
 }

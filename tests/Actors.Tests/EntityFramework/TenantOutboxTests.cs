@@ -128,7 +128,7 @@ public sealed class TenantOutboxTests(SqliteBooks silo) : IAsyncDisposable
             for (var target = 0; target < 40; target++) books.SendCommand($"{_journal}-{target}", new Append("a"));
         });
         await Task.WhenAll(_app.AddAsync("slow and new"), _app.AddAsync("quick and new"));
-        using var context = ActorsContext.Set("tenant", "quick");
+        using var context = ActorsContext.SetTenant("quick");
         await SendAsync(instance, "quick", "a");
         await _app.WaitForEntriesAsync(_journal, "first", "a");
         await SendAsync(instance, "quick and new", "b");

@@ -8,12 +8,7 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>Stores the sender's trace and context in a message, and reads them back.</summary>
 internal static class MessageMetadata
 {
-    /// <summary>The name of the context's value that is the tenant.</summary>
-    internal const string TenantName = "tenant";
-
     internal const string TenantRule = "Use ids of at most 93 characters, without '/' or control characters.";
-
-    internal static bool IsValidTenant(string id) => Names.IsTag($"{TenantName}:{id}");
 
     internal static bool HasColumn(DbContext context)
         => OutboxTable.RequireInModel(context).FindProperty(nameof(OutboxMessage.MetadataJson)) is not null;
@@ -44,7 +39,7 @@ internal static class MessageMetadata
     /// </summary>
     internal static void SetTenant(OutboxMessage message, string? tenant)
     {
-        var stored = message.Context.With(TenantName, tenant);
+        var stored = message.Context.With(Tenants.Name, tenant);
         var format = stored.Count == 0 ? 0 : OutboxMessage.ContextFormat;
         message.MetadataJson = Metadata.Of(Metadata.Parse(message.MetadataJson)?.Trace, stored)?.ToJson();
         message.TypeNumber = (message.TypeNumber % OutboxMessage.ContextFormat) + format;

@@ -7,7 +7,7 @@ internal abstract class OutboxTenantFilter(IServiceProvider scope, Type tenants)
 {
     public Task InvokeAsync(ActorsCall call, Func<Task> proceed)
     {
-        if (!call.Context.TryGetValue(MessageMetadata.TenantName, out var tenant)) return proceed();
+        if (call.Context.Tenant is not { } tenant) return proceed();
 
         // The application can add its filter after the outbox, so the registration cannot tell.
         var hasOwnFilter = scope.GetServices<IActorsFilter>().Any(filter => filter is not OutboxTenantFilter);

@@ -48,7 +48,8 @@ internal sealed partial class TenantMap(Func<TenantLocation, OutboxShard> create
         foreach (var id in listed.Where(id => !_tenants.ContainsKey(id)))
         {
             _tenants[id] = new ListedTenant(id);
-            if (!MessageMetadata.IsValidTenant(id)) LogInvalidId(logger, context, id);
+            var isValid = id == DbContextSource.NoTenant || Actors.Tenants.IsValid(id);
+            if (!isValid) LogInvalidId(logger, context, id);
         }
     }
 

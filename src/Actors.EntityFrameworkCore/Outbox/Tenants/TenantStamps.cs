@@ -64,7 +64,7 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
         else if (!isIntercepted) Stamp(context, [message], Begin(context));
     }
 
-    private static bool HasTenant(OutboxMessage message) => message.Context.ContainsKey(MessageMetadata.TenantName);
+    private static bool HasTenant(OutboxMessage message) => message.Context.Tenant is not null;
 
     private static List<OutboxMessage> ListWithoutTenant(DbContext context)
         => DbContextEvents.Find(context)?.Unsaved.ListUnsaved().FindAll(message => !HasTenant(message)) ?? [];
@@ -105,7 +105,7 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
         var hasWarned = Interlocked.Exchange(ref _hasWarnedOfDirectory, answer.IsComplete ? 0 : 1) == 1;
         if (!answer.IsComplete && !hasWarned) LogIncomplete(logger, shards.ContextName);
         if (answer.Tenant is not { } tenant) return null;
-        if (MessageMetadata.IsValidTenant(tenant)) return tenant;
+        if (Tenants.IsValid(tenant)) return tenant;
 
         throw new ActorsSetupException(
             $"The listed tenant '{tenant}' cannot be the tenant of a message, so nothing was saved. {MessageMetadata.TenantRule}");
