@@ -111,7 +111,7 @@ internal sealed class DbContextOutbox : IDisposable
         => services.GetRequiredService<ILoggerFactory>().CreateLogger("Actors.EntityFrameworkCore.Outbox");
 
     private static TimeProvider DeadlineClockOf(IServiceProvider services)
-        => services.GetKeyedService<TimeProvider>(CallDeadline.ClockKey) ?? TimeProvider.System;
+        => services.GetService<DeadlineClock>()?.Time ?? TimeProvider.System;
 
     private TenantShards CreateTenantShards()
     {

@@ -124,7 +124,7 @@ internal sealed class TenantApp(BooksHost silo) : IAsyncDisposable
     {
         var instance = silo.NewInstance(services =>
         {
-            if (!HasRealTime) services.AddSingleton<TimeProvider>(Clock).AddKeyedSingleton<TimeProvider>(CallDeadline.ClockKey, Deadlines);
+            if (!HasRealTime) services.AddSingleton<TimeProvider>(Clock).AddSingleton(new DeadlineClock(Deadlines));
             return addContext(services.AddSingleton(this).AddActorsOutbox<Books>(outbox => outbox.UseTenants<Tenants>()));
         });
         _instances.Add(instance);

@@ -154,6 +154,24 @@ public sealed class TenantLookupTests(SqliteBooks silo) : IAsyncDisposable
         await _app.WaitForEntriesAsync(_journal, "a");
     }
 
+    [Fact]
+    public async Task Moving_the_clock_of_the_host_ends_no_lookup()
+    {
+        await _app.AddAsync("acme");
+        using var instance = silo.NewInstance(services => services.AddSingleton(_app).AddDbContext<Books>(_app.Catalog["acme"])
+            .AddSingleton<TimeProvider>(_app.Clock).AddKeyedSingleton<TimeProvider>(KeyedService.AnyKey, _app.Clock)
+            .AddActorsOutbox<Books>(outbox => outbox.UseTenants<TenantApp.Tenants>()));
+        _app.OnEnter = _ => Hang(blocksThread: false);
+        var refreshing = TenantApp.ShardsOf(instance).RefreshAsync(Cancel);
+        await Eventually.HoldsAsync(() => _calls > 0);
+
+        _app.Clock.Advance(TimeSpan.FromHours(1));
+        _recovery.SetResult();
+
+        await refreshing.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        Assert.Empty(TenantApp.ShardsOf(instance).Unreadable);
+    }
+
     private async Task<IHost> StartWithStuckTenantAsync()
     {
         var instance = _app.NewInstance();

@@ -3,9 +3,6 @@ namespace Actors.EntityFrameworkCore;
 /// <summary>The time that is left for one call into the application. Waiting for a connection does not count.</summary>
 internal sealed class CallDeadline : IDisposable
 {
-    /// <summary>The key of the clock that deadlines use. A test that moves the host's clock must not end the calls in progress.</summary>
-    internal const string ClockKey = "outbox-deadlines";
-
     internal static readonly TimeSpan ForLookup = TimeSpan.FromSeconds(10);
 
     /// <summary>The default timeout of a command in the common drivers.</summary>
@@ -50,3 +47,9 @@ internal sealed class CallDeadline : IDisposable
     /// <summary>Cancels the token at once. Its callbacks run on another thread, because a driver's can block.</summary>
     internal Task CancelAsync() => _cancellation.CancelAsync();
 }
+
+/// <summary>
+/// Replaces the system's clock for deadlines, in a test. Moving the host's clock must not end the calls in progress, and in a silo every
+/// keyed <see cref="TimeProvider"/> is that clock too.
+/// </summary>
+internal sealed record DeadlineClock(TimeProvider Time);
