@@ -55,7 +55,7 @@ internal sealed class Tariff
 
 internal sealed record Price(int Cents);
 
-[Entity("journal")]
+[Entity("journal", Shared = true)]
 internal sealed class Journal : Entity<JournalState>, IHandle<Append>, IHandle<SetClosed>, IHandle<Whisper>
 {
     public HandlerResult Handle(Append command) => State.IsClosed

@@ -38,6 +38,7 @@ public sealed class TenantFilterTests
 
         await host.SettleAsync(cancellationToken: Cancel);
         await host.AdvanceAsync(TimeSpan.FromHours(2));
+        await host.SettleAsync(cancellationToken: Cancel);
 
         Assert.Equal([$"acme: {expected} acme", $"bolt: {expected} bolt"], runs.Order());
 
