@@ -30,6 +30,7 @@ internal static class UnitTestJobs
         OutboxTable.RequireInModel(context);
         var kind = SagaKeys.Kind(JobAttribute.NameOf(typeof(TInput)));
         var messages = context.Set<OutboxMessage>().IgnoreQueryFilters().AsNoTracking().ToList().FindAll(message => message.Kind == kind);
+        foreach (var message in messages) message.Context = MessageMetadata.Read(message)?.Context ?? ActorsContext.Empty;
         var ofTargets = messages.ToLookup(message => message.Target);
         var jobs = from message in messages
                    where message.IsJob
@@ -37,10 +38,9 @@ internal static class UnitTestJobs
                    where request.InputType == JobRequest.NameOfType(typeof(TInput))
                    let call = JsonNode.Parse(message.Body)![CallMember].Deserialize<Call>() ?? new Call(Number: 0, new JobOptions())
                    let input = ActorsJson.ReadStored<TInput>(request.Input)
-                   let caller = MessageMetadata.Read(message)?.Context ?? ActorsContext.Empty
                    let isCancelled = IsCancelled(message, [.. ofTargets[message.Target]])
                    orderby call.Number
-                   select new EnqueuedJob<TInput>(message.Key, input, call.Options, caller, isCancelled);
+                   select new EnqueuedJob<TInput>(message.Key, input, call.Options, message.Context, isCancelled);
         return [.. jobs];
     }
 
@@ -53,7 +53,7 @@ internal static class UnitTestJobs
             later.Remove(message);
         }
 
-        return later.Exists(message => message.Type == MessageType.CancelJob);
+        return later.Exists(message => message.Type == MessageType.CancelJob && message.MayReach(job));
     }
 
     /// <summary>One call of <c>Enqueue</c>.</summary>

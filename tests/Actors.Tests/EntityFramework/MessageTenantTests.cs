@@ -82,32 +82,28 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_tenant_that_hangs_is_not_taken_for_another_in_its_database()
+    public async Task A_tenant_that_hangs_does_not_take_the_tenant_from_the_messages_of_others()
     {
-        await _app.AddAsync("acme");
-        _app.Catalog["stuck"] = _app.Catalog["acme"];
+        await Task.WhenAll(_app.AddAsync("acme"), _app.AddAsync("stuck"));
         _app.OnEnter = tenant => tenant == "stuck" ? new TaskCompletionSource().Task : Task.CompletedTask;
         var instance = _app.NewInstance();
 
-        var saving = SaveAndReadTenantAsync(instance, "stuck");
+        var saving = SaveAndReadTenantAsync(instance, "acme");
         await Eventually.HoldsAsync(() => TenantApp.ShardsOf(instance).All.Count == 1);
         await _app.ExpireUntilAsync(() => TenantApp.ShardsOf(instance).Unreadable.Count > 0 || saving.IsCompleted);
 
-        Assert.Null(await saving.WaitAsync(Eventually.DefaultTimeout, Cancel));
-        Assert.Contains(GuestTests.WarningsOf(instance), line => line.Contains("saved without a tenant"));
+        Assert.Equal("acme", await saving.WaitAsync(Eventually.DefaultTimeout, Cancel));
     }
 
     [Fact]
-    public async Task A_list_that_cannot_be_read_gives_no_tenant_and_a_warning()
+    public async Task A_known_tenant_keeps_its_messages_while_the_list_cannot_be_read()
     {
         await _app.AddAsync("acme");
         var instance = _app.NewInstance();
         await TenantApp.ShardsOf(instance).RefreshAsync(Cancel);
         _app.OnList = () => throw new IOException("The catalog is down.");
 
-        Assert.Null(await SaveAndReadTenantAsync(instance, "acme"));
-
-        Assert.Contains(GuestTests.WarningsOf(instance), line => line.Contains("saved without a tenant"));
+        Assert.Equal("acme", await SaveAndReadTenantAsync(instance, "acme"));
     }
 
     [Theory]

@@ -50,6 +50,20 @@ public sealed class TenantKeyTests : MarketTest
     }
 
     [Fact]
+    public async Task One_save_has_the_job_of_one_tenant_and_the_cancellation_of_another()
+    {
+        await Calls.SaveAsync(db =>
+        {
+            using (ActorsContext.SetTenant("acme")) db.Enqueue(new Chore("acme"), new() { Key = Key });
+            using (ActorsContext.SetTenant("bolt")) db.CancelJob<Chore>(Key);
+        });
+
+        await RunDueAsync();
+
+        Assert.Equal([new ChoreRun("acme", Key, "acme")], Market.Chores);
+    }
+
+    [Fact]
     public async Task A_tenant_knows_its_job_by_the_key_and_an_operator_by_key_and_tenant()
     {
         var handle = await As("acme", () => Client.Jobs.EnqueueAsync(new Chore("acme"), new() { Key = Key, Delay = Hour }));

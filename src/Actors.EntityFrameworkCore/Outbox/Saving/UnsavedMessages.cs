@@ -30,7 +30,7 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
         var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
         if (!message.IsMerged && IsLeftFromFailedWork(message, run)) return false;
         if (message is { IsJob: true, IsMerged: false }) RequireNotCancelled(message);
-        if (message.Type == MessageType.CancelJob) RemoveJob(message.Target);
+        if (message.Type == MessageType.CancelJob) RemoveJob(message);
 
         _all.Add(message);
         untried.Add(message.Title);
@@ -81,9 +81,9 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
         => IsUnsaved(message) && context.Entry(message).Property(row => row.Sequence).IsTemporary;
 
     /// <summary>A job that is due would run before its cancellation arrives.</summary>
-    private void RemoveJob(string target)
+    private void RemoveJob(OutboxMessage cancellation)
     {
-        var jobs = _all.FindAll(message => message.IsJob && message.Target == target);
+        var jobs = _all.FindAll(message => message.IsJob && message.Target == cancellation.Target && cancellation.MayReach(message));
         foreach (var job in jobs) context.Entry(job).State = EntityState.Detached;
     }
 
@@ -91,7 +91,7 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
     private void RequireNotCancelled(OutboxMessage job)
     {
         if (!_lastOfTargets.TryGetValue(job.Target, out var earlier) || !IsUnsaved(earlier)) return;
-        if (earlier.Type != MessageType.CancelJob) return;
+        if (earlier.Type != MessageType.CancelJob || !earlier.MayReach(job)) return;
         throw new InvalidOperationException(
             $"The context cancels the job '{job.Definition}/{job.Key}', so one with this id would never run. Use another id, or a key.");
     }

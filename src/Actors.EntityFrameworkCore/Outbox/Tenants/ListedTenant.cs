@@ -14,11 +14,8 @@ internal sealed class ListedTenant(string id)
     /// <summary>Whether this stands for the context outside of any tenant, and the application refuses to create that.</summary>
     internal bool IsAbsent => id == DbContextSource.NoTenant && Lookup.Error is not (null or TimeoutException);
 
-    /// <summary>Whether it is known which table it shares, if any.</summary>
-    internal bool IsAccountedFor => Key is not null || IsAbsent;
-
     /// <summary>Whether nothing delivers its messages, because its lookup has failed.</summary>
-    internal bool IsLost => !IsAccountedFor && Lookup.Error is not null;
+    internal bool IsLost => Key is null && !IsAbsent && Lookup.Error is not null;
 }
 
 /// <summary>The attempts to list the tenants, or to find the table of one. Moments are the directory's numbers, not times.</summary>

@@ -75,12 +75,12 @@ internal sealed partial class TenantDirectory : IDisposable
         tenant.Lookup.WantedAfter = _moment;
     });
 
-    /// <summary>Lists the tenants, and waits for the lookups of some of them.</summary>
+    /// <summary>Lists the tenants, and waits for the lookups of some of them. Returns the table's shard, or null.</summary>
     /// <param name="scope">Which tenants.</param>
     /// <param name="table">The table that the answer is about, or null.</param>
     /// <param name="cancellationToken">Withdraws the question.</param>
     /// <exception cref="ObjectDisposedException">The host has ended.</exception>
-    internal Task<DirectoryAnswer> AskAsync(LookupScope scope, ShardKey? table, CancellationToken cancellationToken)
+    internal Task<OutboxShard?> AskAsync(LookupScope scope, ShardKey? table, CancellationToken cancellationToken)
     {
         var question = new Question(scope, table, cancellationToken);
         ObjectDisposedException.ThrowIf(!_inbox.Writer.TryWrite(() => Accept(question)), this);
@@ -138,9 +138,7 @@ internal sealed partial class TenantDirectory : IDisposable
         var isFound = shard is not null && question.Scope != LookupScope.New;
         if (!isFound && !HasLookedUp(question)) return false;
 
-        var isComplete = _listing.Error is null && Map.Tenants.All(tenant => tenant.IsAccountedFor);
-        var tenant = isComplete ? shard?.Database.Tenant : null;
-        question.Answer.SetResult(new DirectoryAnswer(shard, tenant, isComplete));
+        question.Answer.SetResult(shard);
         return true;
     }
 
@@ -219,7 +217,7 @@ internal sealed partial class TenantDirectory : IDisposable
 
         internal bool IsWithdrawn => withdrawal.IsCancellationRequested;
 
-        internal TaskCompletionSource<DirectoryAnswer> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        internal TaskCompletionSource<OutboxShard?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         /// <summary>Whether it needs a lookup of the tenant that begins after it.</summary>
         internal bool Enters(ListedTenant tenant) => scope switch
@@ -255,9 +253,3 @@ internal enum LookupScope
     /// <summary>All, because one can have moved. The answer comes as soon as the table is found.</summary>
     All = 3,
 }
-
-/// <summary>What the directory knows about a table.</summary>
-/// <param name="Shard">Its shard; null if no listed tenant is known to have it.</param>
-/// <param name="Tenant">The only tenant that has it; null if it is shared, or the directory is incomplete.</param>
-/// <param name="IsComplete">Whether the listing has succeeded, and the table of each tenant is known.</param>
-internal sealed record DirectoryAnswer(OutboxShard? Shard, string? Tenant, bool IsComplete);

@@ -107,8 +107,8 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
             + "them. Nothing was saved. Make sure that ListAsync returns a new tenant before its first message, and that the context is "
             + "created only after EnterAsync has selected the tenant. If one of them has failed or hangs, the log says so.");
 
-    /// <summary>Says who has a table, according to a listing that begins after this call.</summary>
-    internal async Task<DirectoryAnswer> ConfirmAsync(ShardKey key)
+    /// <summary>Returns the shard of a table, with its tenants according to a listing that begins after this call.</summary>
+    internal async Task<OutboxShard?> ConfirmAsync(ShardKey key)
     {
         using var deadline = new CancellationTokenSource(SaveTimeout, _deadlines);
         return await AskAsync(LookupScope.New, key, deadline.Token).ConfigureAwait(false);
@@ -131,11 +131,11 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
 
         using var deadline = new CancellationTokenSource(SaveTimeout, _deadlines);
         var amongNew = await AskAsync(LookupScope.Unlocated, key, deadline.Token).ConfigureAwait(false);
-        if (amongNew.Shard is not null || HasMissedLately(key)) return amongNew.Shard;
+        if (amongNew is not null || HasMissedLately(key)) return amongNew;
 
         var amongAll = await AskAsync(LookupScope.All, key, deadline.Token).ConfigureAwait(false);
-        if (amongAll.Shard is null) _misses[key] = _time.GetTimestamp();
-        return amongAll.Shard;
+        if (amongAll is null) _misses[key] = _time.GetTimestamp();
+        return amongAll;
     }
 
     private bool HasMissedLately(ShardKey key)
@@ -145,7 +145,7 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
     }
 
     /// <summary>After the deadline, it returns what is known so far.</summary>
-    private async Task<DirectoryAnswer> AskAsync(LookupScope scope, ShardKey key, CancellationToken deadline)
+    private async Task<OutboxShard?> AskAsync(LookupScope scope, ShardKey key, CancellationToken deadline)
     {
         try
         {
@@ -154,7 +154,7 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            return new DirectoryAnswer(_directory.Map.Find(key), Tenant: null, IsComplete: false);
+            return _directory.Map.Find(key);
         }
     }
 

@@ -15,7 +15,6 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
     private readonly ConditionalWeakTable<DbContext, Save> _saves = [];
 
     private int _hasWarnedOfColumn;
-    private int _hasWarnedOfDirectory;
 
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
@@ -101,10 +100,8 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
         if (isShared) return null;
 
         // Another tenant can have joined the table since the latest listing, and this can be its save.
-        var answer = await shards.ConfirmAsync(table).ConfigureAwait(false);
-        var hasWarned = Interlocked.Exchange(ref _hasWarnedOfDirectory, answer.IsComplete ? 0 : 1) == 1;
-        if (!answer.IsComplete && !hasWarned) LogIncomplete(logger, shards.ContextName);
-        if (answer.Tenant is not { } tenant) return null;
+        var confirmed = await shards.ConfirmAsync(table).ConfigureAwait(false);
+        if (confirmed?.Database.Tenant is not { } tenant) return null;
         if (Tenants.IsValid(tenant)) return tenant;
 
         throw new ActorsSetupException(
@@ -116,12 +113,6 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
         Message = "The outbox of {Context} has no column for the ActorsContext, so its messages are saved without a tenant. "
             + "Call modelBuilder.AddActors() in OnModelCreating, and add a migration.")]
     private static partial void LogNoColumn(ILogger logger, string context);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The outbox of {Context} cannot list or enter all tenants, so it cannot tell which of them share a database. Until it "
-            + "can, messages are saved without a tenant. To avoid that, set the tenant in the ActorsContext.")]
-    private static partial void LogIncomplete(ILogger logger, string context);
 
     /// <summary>A table, and its only tenant or null.</summary>
     private sealed record Owner(ShardKey Table, string? Tenant);
