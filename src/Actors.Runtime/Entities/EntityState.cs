@@ -20,20 +20,19 @@ internal sealed record EntityState
         Facets = EntityMachine.Facets,
         ReservedBytes = entity => entity.TimersAndSends.Count(timer => timer.Failure is null) * StoredTimer.FailureBytes,
         OwnerOf = EntityOwners.Of,
-        LatestFormat = 7,
+        LatestFormat = 6,
         NeedsEnvelope = entity => entity.Timers is not null || entity.Sends is not null || entity.OwnTtl == Timeout.InfiniteTimeSpan,
         Upgrade = (entity, row, _) => LegacyEntities.Upgrade(entity, row),
         FindBreach = EntityInvariants.FindBreach,
     };
 
     /// <summary>
-    /// Keeps release 0.3.0 from dropping the sends, 0.4.0 from taking a signal for a start, 0.5.0 from dropping a context, 0.6.0
-    /// from running a delayed job at once, and 0.7.0 from dropping the tenant. It must be the first member of the row.
+    /// Keeps release 0.3.0 from dropping the sends, 0.4.0 from taking a signal for a start, 0.5.0 from dropping a context, and 0.6.0
+    /// from running a delayed job at once. It must be the first member of the row.
     /// </summary>
     [JsonPropertyOrder(-1)]
     public int? Format => Sends switch
     {
-        _ when Tenant is not null => 7,
         _ when Sends?.Exists(send => send.Job is not null) is true => 6,
         _ when Timers?.Exists(HasContext) is true => 5,
         null => null,

@@ -8,13 +8,12 @@ namespace Actors.Erasure;
 /// <summary>The record of a purge that is under way.</summary>
 internal sealed record PurgeState
 {
-    internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 7 };
+    internal static RecordType<PurgeState> Type { get; } = new() { LatestFormat = 5 };
 
-    /// <summary>Release 0.4.0 would drop the children, 0.5.0 the tag, and 0.7.0 the tenant. It must be first in the row.</summary>
+    /// <summary>Release 0.4.0 would drop the children, and 0.5.0 the tag. It must be the first member of the row.</summary>
     [JsonPropertyOrder(-1)]
     public int? Format => this switch
     {
-        { Tenant: not null } => 7,
         { Tagged: not null } => 5,
         { Children: not null } => 4,
         _ => null,
