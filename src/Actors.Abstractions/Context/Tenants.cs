@@ -12,8 +12,8 @@ internal static class Tenants
     internal static Refusal OtherTenant { get; } = new(
         ActorsErrorCode.OtherTenant,
         "This id belongs to another tenant. Nothing was read or changed. Use ids that no two tenants can choose, such as "
-        + "'{tenant}-{number}' or a GUID. If tenants are meant to share it, declare an entity type with [Entity(Shared = true)], "
-        + "and create a saga, job or schedule inside ActorsContext.Leave().");
+        + "'{tenant}-{number}' or a GUID. If tenants are meant to share it, declare your entity type with [Entity(Shared = true)]. "
+        + "Create a shared counter, document, saga, job or schedule inside ActorsContext.Leave().");
 
     /// <summary>The tenant of the running code, or null.</summary>
     internal static string? Current => ActorsContext.Current.Tenant;

@@ -20,7 +20,7 @@ public interface IOutboxTenants
 
     /// <summary>
     /// Makes a tenant the current one, as a request would, and calls <paramref name="proceed"/>. It is called for each query of the outbox.
-    /// Unless you register an <see cref="IActorsFilter"/>, it is also called around each job, step and subscriber that has a tenant.
+    /// It is also called around each job, step and subscriber that has a tenant, before your own filters.
     /// </summary>
     /// <param name="tenant">An id from <see cref="ListAsync"/>.</param>
     /// <param name="proceed">Uses the services of this scope.</param>

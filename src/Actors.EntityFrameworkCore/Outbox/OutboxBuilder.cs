@@ -18,15 +18,17 @@ public sealed class OutboxBuilder
 
     /// <summary>
     /// Delivers messages from the database of each tenant, also of tenants that are created later. A message without a tenant gets the
-    /// only tenant of its database. Unless you register an <see cref="IActorsFilter"/>, jobs, steps and subscribers enter their tenant
-    /// through <typeparamref name="TTenants"/>.
+    /// only tenant of its database. Jobs, steps and subscribers enter their tenant through <typeparamref name="TTenants"/>.
     /// </summary>
     /// <typeparam name="TTenants">Lists and enters the tenants. It is added as a scoped service, unless you have registered it.</typeparam>
     public OutboxBuilder UseTenants<TTenants>()
         where TTenants : class, IOutboxTenants
     {
         _services.TryAddScoped<TTenants>();
-        _services.AddActorsFilter<OutboxTenantFilter<TTenants>>();
+
+        // First, so that the application's own filters run in the tenant.
+        var hasFilter = _services.Any(service => service.ImplementationType == typeof(OutboxTenantFilter<TTenants>));
+        if (!hasFilter) _services.Insert(0, ServiceDescriptor.Scoped<IActorsFilter, OutboxTenantFilter<TTenants>>());
         Tenants = typeof(TTenants);
         return this;
     }

@@ -50,6 +50,32 @@ public sealed class ConnectionBudgetTests : IDisposable
     }
 
     [Fact]
+    public async Task A_database_that_answers_late_does_not_wait_behind_those_that_hang()
+    {
+        var late = new Borrower();
+        var lease = await _budget.TakeAsync(late, Cancel);
+        Take(40, () => new Borrower { IsSlow = true });
+        _clock.Advance(TimeSpan.FromSeconds(5));
+
+        lease.IsAnswered = true;
+        _budget.Return(lease, isReusable: false);
+
+        Assert.True(Take(1, () => late)[0].IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_slow_database_gets_a_connection_once_a_save_has_reached_it()
+    {
+        var recovered = new Borrower { IsSlow = true };
+        Take(40, () => new Borrower { IsSlow = true });
+        var waiting = Take(1, () => recovered)[0];
+
+        _budget.NoteAnswer(recovered);
+
+        Assert.True((await waiting.WaitAsync(Eventually.DefaultTimeout, Cancel)).IsFirst);
+    }
+
+    [Fact]
     public void A_busy_database_leaves_room_for_others()
     {
         var busy = new Borrower();

@@ -58,6 +58,21 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_context_of_one_tenant_saves_no_message_in_the_database_of_another_until_it_has_moved_there()
+    {
+        await Task.WhenAll(_app.AddAsync("acme"), _app.AddAsync("bolt"));
+        var instance = _app.NewInstance();
+        await TenantApp.ShardsOf(instance).RefreshAsync(Cancel);
+        using var context = ActorsContext.SetTenant("acme");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SaveAndReadTenantAsync(instance, "bolt"));
+        _app.Catalog["acme"] = _app.Catalog["bolt"];
+
+        Assert.Contains("SetTenant", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("acme", await SaveAndReadTenantAsync(instance, "acme"));
+    }
+
+    [Fact]
     public async Task A_tenant_that_was_just_added_to_the_database_of_another_is_not_taken_for_it()
     {
         await _app.AddAsync("acme");
@@ -107,14 +122,14 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_context_outside_of_any_tenant_gives_none(bool hasDatabaseOfTenant)
+    [InlineData(false, null)]
+    [InlineData(true, "acme")]
+    public async Task The_context_outside_of_any_tenant_gives_only_the_tenant_of_its_database(bool hasDatabaseOfTenant, string? expected)
     {
         await _app.AddAsync("acme");
         _app.Default = hasDatabaseOfTenant ? _app.Catalog["acme"] : await TenantApp.MigrateAsync(await silo.CreateDatabaseAsync());
 
-        Assert.Null(await SaveAndReadTenantAsync(_app.NewInstance(), tenant: null));
+        Assert.Equal(expected, await SaveAndReadTenantAsync(_app.NewInstance(), tenant: null));
     }
 
     [Fact]

@@ -12,18 +12,18 @@ namespace Actors.Tests.EntityFramework;
 public sealed class TenantFilterTests
 {
     [Theory]
-    [InlineData(false, "entered")]
-    [InlineData(true, "filtered")]
-    public async Task Jobs_with_one_key_each_run_in_their_tenant_which_an_own_filter_selects_instead(bool hasFilter, string expected)
+    [InlineData(false, "entered #")]
+    [InlineData(true, "entered #, filtered #")]
+    public async Task Jobs_with_one_key_each_run_in_their_tenant_which_is_entered_before_an_own_filter(bool hasFilter, string expected)
     {
         using var folder = new TempFolder();
         var runs = new ConcurrentQueue<string>();
         await using var host = await ActorsTestHost.StartAsync(actors =>
         {
+            if (hasFilter) actors.Services.AddActorsFilter<OwnFilter>();
             actors.AddJob<Reindex>().Services.AddSingleton(runs).AddScoped<Selection>()
                 .AddDbContext<Books>((scope, options) => options.UseSqlite($"Data Source={folder.Combine(TenantOf(scope))};Pooling=False"))
                 .AddActorsOutbox<Books>(outbox => outbox.UseTenants<Tenants>());
-            if (hasFilter) actors.Services.AddActorsFilter<OwnFilter>();
         });
 
         foreach (var tenant in Tenants.All)
@@ -40,7 +40,7 @@ public sealed class TenantFilterTests
         await host.AdvanceAsync(TimeSpan.FromHours(2));
         await host.SettleAsync(cancellationToken: Cancel);
 
-        Assert.Equal([$"acme: {expected} acme", $"bolt: {expected} bolt"], runs.Order());
+        Assert.Equal(Tenants.All.Select(tenant => $"{tenant}: {expected.Replace("#", tenant)}"), runs.Order());
 
         static string TenantOf(IServiceProvider scope)
             => scope.GetRequiredService<Selection>().Tenant ?? throw new InvalidOperationException("No tenant was resolved.");

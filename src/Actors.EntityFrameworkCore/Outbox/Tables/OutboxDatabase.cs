@@ -35,6 +35,11 @@ internal abstract class OutboxDatabase
     /// <summary>The pause between two sweeps that find little.</summary>
     internal virtual TimeSpan SweepPeriod => OutboxRelay.SweepPeriod;
 
+    /// <summary>Says that the application has an open connection to the database, and waits for a query of the outbox.</summary>
+    internal virtual void NoteAnswer()
+    {
+    }
+
     /// <summary>Call it when the table may have got a message that only a sweep finds.</summary>
     internal virtual void NoteActivity()
     {

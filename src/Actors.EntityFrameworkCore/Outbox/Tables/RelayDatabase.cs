@@ -78,6 +78,7 @@ internal sealed class RelayDatabase(OutboxDatabase database)
     {
         lock (_gate)
         {
+            if (_place is not { IsCompletedSuccessfully: true }) database.NoteAnswer();
             if (_place is { IsFaulted: false, IsCanceled: false } && _place != outdated) return _place;
 
             // The relay runs in no request. Its context must not see the caller's ambient values, such as the tenant.

@@ -51,7 +51,8 @@ internal sealed class TenantDatabase : OutboxDatabase
 
     internal override string Label => LabelOf(Tenants.Max);
 
-    internal override string? Tenant => Tenants is { Count: 1, Max: not DbContextSource.NoTenant and var only } ? only : null;
+    /// <summary>The context outside of any tenant does not count, because it often falls back to one tenant's database.</summary>
+    internal override string? Tenant => Tenants.Remove(DbContextSource.NoTenant) is { Count: 1 } listed ? listed.Max : null;
 
     /// <summary>A context without a tenant can have no database, or one without the table.</summary>
     internal override bool IsExpected
@@ -83,6 +84,8 @@ internal sealed class TenantDatabase : OutboxDatabase
 
     internal static string LabelOf(string? tenant)
         => tenant is null or DbContextSource.NoTenant ? "the database outside of any tenant" : $"the database of the tenant '{tenant}'";
+
+    internal override void NoteAnswer() => _connections.NoteAnswer();
 
     internal override void NoteActivity()
     {

@@ -78,11 +78,12 @@ internal sealed partial class TenantDirectory : IDisposable
     /// <summary>Lists the tenants, and waits for the lookups of some of them. Returns the table's shard, or null.</summary>
     /// <param name="scope">Which tenants.</param>
     /// <param name="table">The table that the answer is about, or null.</param>
+    /// <param name="tenant">A tenant that is entered again whatever the scope is, or null.</param>
     /// <param name="cancellationToken">Withdraws the question.</param>
     /// <exception cref="ObjectDisposedException">The host has ended.</exception>
-    internal Task<OutboxShard?> AskAsync(LookupScope scope, ShardKey? table, CancellationToken cancellationToken)
+    internal Task<OutboxShard?> AskAsync(LookupScope scope, ShardKey? table, string? tenant, CancellationToken cancellationToken)
     {
-        var question = new Question(scope, table, cancellationToken);
+        var question = new Question(scope, table, cancellationToken) { Tenant = tenant };
         ObjectDisposedException.ThrowIf(!_inbox.Writer.TryWrite(() => Accept(question)), this);
         return question.Answer.Task.WaitAsync(cancellationToken);
     }
@@ -213,6 +214,8 @@ internal sealed partial class TenantDirectory : IDisposable
 
         internal ShardKey? Table => table;
 
+        internal string? Tenant { get; init; }
+
         internal long AskedAt { get; set; }
 
         internal bool IsWithdrawn => withdrawal.IsCancellationRequested;
@@ -224,7 +227,7 @@ internal sealed partial class TenantDirectory : IDisposable
         {
             LookupScope.All => true,
             LookupScope.Unlocated => tenant.Key is null,
-            _ => false,
+            _ => tenant.Id == Tenant,
         };
 
         internal bool WaitsFor(ListedTenant tenant)

@@ -96,7 +96,7 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
         => Task.WhenAll(ServeAllAsync(serve, stopping), TickAsync(stopping));
 
     public Task RefreshAsync(CancellationToken cancellationToken)
-        => _directory.AskAsync(LookupScope.Unlocated, table: null, cancellationToken);
+        => _directory.AskAsync(LookupScope.Unlocated, table: null, tenant: null, cancellationToken);
 
     public Task<OutboxStatus> CheckAsync(CancellationToken cancellationToken) => Task.FromResult(Status);
 
@@ -108,10 +108,19 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
             + "created only after EnterAsync has selected the tenant. If one of them has failed or hangs, the log says so.");
 
     /// <summary>Returns the shard of a table, with its tenants according to a listing that begins after this call.</summary>
-    internal async Task<OutboxShard?> ConfirmAsync(ShardKey key)
+    /// <param name="key">The table.</param>
+    /// <param name="tenant">A tenant that may have moved there, or null.</param>
+    internal async Task<OutboxShard?> ConfirmAsync(ShardKey key, string? tenant = null)
     {
         using var deadline = new CancellationTokenSource(SaveTimeout, _deadlines);
-        return await AskAsync(LookupScope.New, key, deadline.Token).ConfigureAwait(false);
+        return await AskAsync(LookupScope.New, key, tenant, deadline.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the only tenant of a table if the given one is known to have another table; otherwise null.</summary>
+    internal string? FindOtherOwner(ShardKey key, string tenant)
+    {
+        if (_directory.Map.Find(key)?.Database.Tenant is not { } owner || owner == tenant) return null;
+        return All.Any(shard => ((TenantDatabase)shard.Database).Tenants.Contains(tenant)) ? owner : null;
     }
 
     private static bool IsDown(OutboxShard shard)
@@ -130,10 +139,10 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
         if (_directory.Map.Find(key) is { } known) return known;
 
         using var deadline = new CancellationTokenSource(SaveTimeout, _deadlines);
-        var amongNew = await AskAsync(LookupScope.Unlocated, key, deadline.Token).ConfigureAwait(false);
+        var amongNew = await AskAsync(LookupScope.Unlocated, key, tenant: null, deadline.Token).ConfigureAwait(false);
         if (amongNew is not null || HasMissedLately(key)) return amongNew;
 
-        var amongAll = await AskAsync(LookupScope.All, key, deadline.Token).ConfigureAwait(false);
+        var amongAll = await AskAsync(LookupScope.All, key, tenant: null, deadline.Token).ConfigureAwait(false);
         if (amongAll is null) _misses[key] = _time.GetTimestamp();
         return amongAll;
     }
@@ -145,12 +154,12 @@ internal sealed class TenantShards : IOutboxShards, IDisposable
     }
 
     /// <summary>After the deadline, it returns what is known so far.</summary>
-    private async Task<OutboxShard?> AskAsync(LookupScope scope, ShardKey key, CancellationToken deadline)
+    private async Task<OutboxShard?> AskAsync(LookupScope scope, ShardKey key, string? tenant, CancellationToken deadline)
     {
         try
         {
             deadline.ThrowIfCancellationRequested();
-            return await _directory.AskAsync(scope, key, deadline).ConfigureAwait(false);
+            return await _directory.AskAsync(scope, key, tenant, deadline).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {

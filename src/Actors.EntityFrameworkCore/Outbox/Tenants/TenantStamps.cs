@@ -56,7 +56,11 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
     /// <param name="isIntercepted">Whether the context has the interceptors of the outbox.</param>
     internal void Add(DbContext context, OutboxMessage message, bool isIntercepted)
     {
-        if (HasTenant(message)) return;
+        if (message.Context.Tenant is { } tenant)
+        {
+            RequireOwnDatabase(context, tenant);
+            return;
+        }
 
         var isSaving = _saves.TryGetValue(context, out var save) && save.Use == context.ContextId;
         if (isSaving) Stamp(context, [message], save!);
@@ -67,6 +71,19 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
 
     private static List<OutboxMessage> ListWithoutTenant(DbContext context)
         => DbContextEvents.Find(context)?.Unsaved.ListUnsaved().FindAll(message => !HasTenant(message)) ?? [];
+
+    /// <exception cref="InvalidOperationException">The database is another tenant's, so the work would run in the wrong one.</exception>
+    private void RequireOwnDatabase(DbContext context, string tenant)
+    {
+        if (ShardKey.FromSettings(context) is not { } table || shards.FindOtherOwner(table, tenant) is null) return;
+
+        // The tenant can have moved there since its latest lookup.
+        shards.ConfirmAsync(table, tenant).GetAwaiter().GetResult();
+        if (shards.FindOtherOwner(table, tenant) is not { } owner) return;
+        throw new InvalidOperationException(
+            $"This {shards.ContextName} has the database of the tenant '{owner}', but the ActorsContext has the tenant '{tenant}', for "
+            + "which the message's work would run. The message was not added. When you switch tenants, also call ActorsContext.SetTenant.");
+    }
 
     private Save Begin(DbContext context)
     {

@@ -13,7 +13,7 @@ internal sealed partial class ConnectionBudget : IDisposable
     /// <summary>The rest is kept for the first connection of each database that answers.</summary>
     internal const int ExtrasMax = ConnectionsMax / 2;
 
-    /// <summary>A database that holds a connection for longer is slow.</summary>
+    /// <summary>A database that holds a connection for longer, and then has no answer, is slow.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     /// <summary>Longer than the pause between two sweeps, so that a database in use keeps its connection.</summary>
@@ -76,7 +76,7 @@ internal sealed partial class ConnectionBudget : IDisposable
         lock (_gate)
         {
             _granted.Remove(lease);
-            lease.Borrower.IsSlow = IsOverdue(lease);
+            lease.Borrower.IsSlow = IsOverdue(lease) && !lease.IsAnswered;
             if (lease.IsFirst) lease.Borrower.HasFirst = false;
             if (kept is not null) _idle.Add(new IdleConnection(lease.Borrower, kept, _clock.GetTimestamp()));
             Grant();
@@ -84,6 +84,16 @@ internal sealed partial class ConnectionBudget : IDisposable
         }
 
         CloseIdle(TimeSpan.Zero);
+    }
+
+    /// <summary>Lets a database have its first connection again, so that it does not wait behind those that hang.</summary>
+    internal void NoteAnswer(Borrower borrower)
+    {
+        lock (_gate)
+        {
+            borrower.IsSlow = false;
+            Grant();
+        }
     }
 
     private bool IsOverdue(ConnectionLease lease) => _clock.GetElapsedTime(lease.GrantedAt) >= Patience;

@@ -21,6 +21,9 @@ internal sealed class ConnectionLease(Borrower borrower)
 
     internal long GrantedAt { get; set; }
 
+    /// <summary>Whether its query has returned a result.</summary>
+    internal bool IsAnswered { get; set; }
+
     /// <summary>Whether it is the first connection of a database that answers. All others are extras.</summary>
     internal bool IsFirst { get; set; }
 

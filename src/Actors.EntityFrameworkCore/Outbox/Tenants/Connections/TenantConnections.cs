@@ -41,6 +41,9 @@ internal sealed partial class TenantConnections(ConnectionBudget budget, TimePro
         }
     }
 
+    /// <inheritdoc cref="OutboxDatabase.NoteAnswer"/>
+    internal void NoteAnswer() => budget.NoteAnswer(_borrower);
+
     /// <summary>Runs a query, which may be cancelled and run a second time.</summary>
     internal async Task<T> UseAsync<T>(DbContext context, DatabaseQuery<T> query, CallDeadline deadline)
     {
@@ -61,6 +64,7 @@ internal sealed partial class TenantConnections(ConnectionBudget budget, TimePro
                 deadline.BeginQuery();
                 using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, lease.Revoked);
                 var result = await RunAsync(context, query, lease, cancellation.Token).ConfigureAwait(false);
+                lease.IsAnswered = true;
                 var isSound = lease.Connection?.State == ConnectionState.Open && !cancellation.IsCancellationRequested;
                 isReusable = isSound && IsInUse();
                 return result;
