@@ -15,7 +15,7 @@ internal sealed class Keeper(KeeperLink link, IHold hold, RunOptions options)
     private long _deadline = KeeperLink.Never;
     private int _command;
     private int _signal;
-    private bool _lost;
+    private volatile bool _lost;
     private bool _stopping;
 
     /// <summary>Runs the command, and returns the exit code for the user.</summary>
@@ -46,6 +46,9 @@ internal sealed class Keeper(KeeperLink link, IHold hold, RunOptions options)
             if (child != _command) continue;
             result = code;
             lock (_gate) _command = 0;
+
+            // Whoever has noticed the loss stops the rest, and says why.
+            if (_lost) continue;
 
             // What it has started and left behind must not run without the lock either.
             if (Descendants.Find() is { Count: > 0 } left && !_stopping) Stop($"The command has ended. Stopping what it left: {string.Join(", ", left)}.");
@@ -131,6 +134,7 @@ internal sealed class Keeper(KeeperLink link, IHold hold, RunOptions options)
         }
         catch (HoldEndedException ended)
         {
+            _lost = true;
             Descendants.Kill();
             Lose($"The {hold.Name} was lost. {ended.Message} The command was killed.");
             return true;
