@@ -52,8 +52,8 @@ public sealed class OwnedWorkTests : MarketTest
 
         var parent = await As("bolt", () => Client.Sagas.StartAsync("2", new PetitionInput("1")));
 
-        var failed = await Assert.ThrowsAsync<SagaFailedException>(() => parent.ResultAsync(Cancel).WaitAsync(Eventually.DefaultTimeout));
-        Assert.Equal((SagaStatus.Compensated, "other-tenant"), (failed.Saga.Status, failed.Saga.Error!.Code));
+        var failed = await parent.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        Assert.Equal((SagaStatus.Compensated, "other-tenant"), (failed.Status, failed.Error!.Code));
         Assert.Equal(SagaStatus.Running, (await own.DescribeAsync(Cancel)).Status);
     }
 
@@ -94,7 +94,7 @@ public sealed class OwnedWorkTests : MarketTest
         }));
         await As("acme", () => Calls.SaveAsync(db => db.SignalSaga<Appeal>("1", Appeal.Decided, new Verdict("acme"))));
 
-        await Client.Sagas.Get<Appeal>("1").ResultAsync(Cancel).WaitAsync(Eventually.DefaultTimeout);
+        await Client.Sagas.Get<Appeal>("1").ResultAsync(Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
         await Host.SettleAsync(cancellationToken: Cancel);
         var failed = await Host.Services.GetRequiredService<Outbox<MarketDb>>().ListFailedAsync(cancellationToken: Cancel);
         Assert.Equal(Enumerable.Repeat("other-tenant", 5), failed.Select(message => message.ErrorCode));

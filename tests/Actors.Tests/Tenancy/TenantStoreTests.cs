@@ -56,11 +56,11 @@ public abstract class TenantStoreTests : MarketTest
         using var bolt = ActorsContext.SetTenant("bolt");
         foreach (var request in new[] { purses, purses with { Tag = Customer } })
         {
-            Assert.Equal(visible, await Client.Entities.ListAllAsync(request, Cancel).Select(purse => purse.Id).ToListAsync());
+            Assert.Equal(visible, await Client.Entities.ListAllAsync(request, Cancel).Select(purse => purse.Id).ToListAsync(Cancel));
             Assert.Equal(2, await Client.Entities.CountAsync(request, Cancel));
         }
 
-        Assert.Equal(visible, await query.ListAllAsync(Cancel).Select(purse => purse.Id).ToListAsync());
+        Assert.Equal(visible, await query.ListAllAsync(Cancel).Select(purse => purse.Id).ToListAsync(Cancel));
         Assert.Equal(2, (await query.CountAsync(Cancel)).Count);
         Assert.Equal(0, await Client.Entities.CountAsync(purses with { Tag = "tenant:acme" }, Cancel));
         Assert.Equal(1, await Client.Entities.CountAsync(new ListEntities { Type = "market-noticeboard" }, Cancel));
