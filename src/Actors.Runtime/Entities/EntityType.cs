@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
-using System.Reflection;
 using System.Collections.Immutable;
+using System.Reflection;
 using System.Text.Json;
 using Actors.Commands;
 using Actors.Contracts;
