@@ -35,7 +35,7 @@ internal sealed class DbContextOutbox : IDisposable
         ContextType = source.Type;
         _tenants = source.HasTenants ? CreateTenantShards() : null;
         Shards = (IOutboxShards?)_tenants ?? new SingleShard(source, _logger);
-        var stamps = _tenants is null ? null : new TenantStamps(_tenants, _logger);
+        var stamps = _tenants is null ? null : new TenantStamps(_tenants);
         Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), ContextType.Name, () => Shards.Status, _time);
         Writer = new OutboxWriter(Shards, _cipher, _time, services.GetService<ILocalTargets>, _logger)
         {

@@ -145,7 +145,7 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_outbox_without_a_column_for_the_tenant_saves_and_warns()
+    public async Task An_outbox_without_a_column_for_the_tenant_refuses_to_save()
     {
         _app.Catalog["acme"] = await silo.CreateDatabaseAsync();
         using var instance = silo.NewInstance(services => services.AddSingleton(_app).AddDbContext<ReleasedBooks>(_app.Catalog["acme"])
@@ -155,9 +155,9 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
         await books.Database.EnsureCreatedAsync(Cancel);
 
         books.Enqueue(new Memo(_text));
-        await books.SaveChangesAsync(Cancel);
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => books.SaveChangesAsync(Cancel));
 
-        Assert.Contains("has no column", Assert.Single(GuestTests.WarningsOf(instance)), StringComparison.Ordinal);
+        Assert.Contains("has no column", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task<string?> ReadTenantAsync(IHost instance, string? tenant)

@@ -54,6 +54,9 @@ internal sealed class TenantDatabase : OutboxDatabase
     /// <summary>The context outside of any tenant does not count, because it often falls back to one tenant's database.</summary>
     internal override string? Tenant => Tenants.Remove(DbContextSource.NoTenant) is { Count: 1 } listed ? listed.Max : null;
 
+    /// <summary>Whether several listed tenants have it. With none, the lookup of its tenant may still be under way.</summary>
+    internal bool HasSeveralTenants => Tenants.Remove(DbContextSource.NoTenant).Count > 1;
+
     /// <summary>A context without a tenant can have no database, or one without the table.</summary>
     internal override bool IsExpected
         => Tenants.Max != DbContextSource.NoTenant || _hasBeenRead || Volatile.Read(ref _activeAt) != NeverActive;

@@ -2,19 +2,16 @@ using System.Runtime.CompilerServices;
 using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>
 /// Gives a message without a tenant the one of its database, when it is saved. The row keeps it, so every delivery has the same.
 /// </summary>
-internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) : SaveChangesInterceptor
+internal sealed class TenantStamps(TenantShards shards) : SaveChangesInterceptor
 {
     /// <summary>The saves that have passed this interceptor. A later interceptor can still add messages to them.</summary>
     private readonly ConditionalWeakTable<DbContext, Save> _saves = [];
-
-    private int _hasWarnedOfColumn;
 
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
@@ -31,12 +28,12 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
         var context = eventData.Context!;
         var save = Begin(context);
         var messages = ListWithoutTenant(context);
-        if (messages.Count == 0 || !HasColumn(context)) return result;
+        if (messages.Count == 0) return result;
 
         var table = await ShardKey.OfAsync(context, cancellationToken).ConfigureAwait(false);
         var tenant = await FindTenantAsync(table).WaitAsync(cancellationToken).ConfigureAwait(false);
         save.Found = new Owner(table, tenant);
-        foreach (var message in messages) MessageMetadata.SetTenant(message, tenant);
+        SetTenant(context, messages, tenant);
         return result;
     }
 
@@ -94,18 +91,24 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
 
     private void Stamp(DbContext context, List<OutboxMessage> messages, Save save)
     {
-        if (!HasColumn(context)) return;
-
         var table = ShardKey.Of(context);
         if (save.Found?.Table != table) save.Found = new Owner(table, FindTenantAsync(table).GetAwaiter().GetResult());
-        foreach (var message in messages) MessageMetadata.SetTenant(message, save.Found.Tenant);
+        SetTenant(context, messages, save.Found.Tenant);
     }
 
-    private bool HasColumn(DbContext context)
+    /// <exception cref="ActorsSetupException">The model has no column for the tenant.</exception>
+    private static void SetTenant(DbContext context, List<OutboxMessage> messages, string? tenant)
     {
-        if (MessageMetadata.HasColumn(context)) return true;
-        if (Interlocked.Exchange(ref _hasWarnedOfColumn, 1) == 0) LogNoColumn(logger, context.GetType().Name);
-        return false;
+        if (MessageMetadata.HasColumn(context))
+        {
+            foreach (var message in messages) MessageMetadata.SetTenant(message, tenant);
+        }
+        else if (tenant is not null)
+        {
+            throw new ActorsSetupException(
+                $"The outbox of {context.GetType().Name} has no column for the tenant of its messages, so nothing was saved. "
+                + "Call modelBuilder.AddActors() in OnModelCreating, and add a migration.");
+        }
     }
 
     /// <summary>Returns null if the table does not tell the tenant.</summary>
@@ -113,8 +116,7 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
     private async Task<string?> FindTenantAsync(ShardKey table)
     {
         var shard = await shards.RequireAsync(table).ConfigureAwait(false);
-        var isShared = shard.Database.Tenant is null;
-        if (isShared) return null;
+        if (shard.Database is TenantDatabase { HasSeveralTenants: true }) return null;
 
         // Another tenant can have joined the table since the latest listing, and this can be its save.
         var confirmed = await shards.ConfirmAsync(table).ConfigureAwait(false);
@@ -124,12 +126,6 @@ internal sealed partial class TenantStamps(TenantShards shards, ILogger logger) 
         throw new ActorsSetupException(
             $"The listed tenant '{tenant}' cannot be the tenant of a message, so nothing was saved. {MessageMetadata.TenantRule}");
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The outbox of {Context} has no column for the ActorsContext, so its messages are saved without a tenant. "
-            + "Call modelBuilder.AddActors() in OnModelCreating, and add a migration.")]
-    private static partial void LogNoColumn(ILogger logger, string context);
 
     /// <summary>A table, and its only tenant or null.</summary>
     private sealed record Owner(ShardKey Table, string? Tenant);
