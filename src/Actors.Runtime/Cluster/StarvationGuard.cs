@@ -5,14 +5,15 @@ namespace Actors.Cluster;
 
 /// <summary>
 /// Adds threads while all of the pool's are blocked. .NET adds only one or two a second, so the other silos would declare this one dead
-/// first. One database that hangs is enough for that: its driver blocks a thread for each command that times out.
+/// first. One database that hangs is enough for that: its driver blocks a thread for each command that times out. A parallel loop takes
+/// every thread that is added, so one is kept from it.
 /// </summary>
 internal sealed partial class StarvationGuard(ISiloStatusOracle silos, ILogger<StarvationGuard> logger) : BackgroundService
 {
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
+    /// <summary>A start can stall the pool for seconds, which is worth no warning.</summary>
+    private const int WarnedSamples = 30;
 
-    /// <summary>A start can stall the pool for a moment, which is worth no warning.</summary>
-    private static readonly int WarnedMinimum = Environment.ProcessorCount + (2 * StarvationRule.StepMin);
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The silos of one process share the pool, so only one of them guards it.</summary>
     private static StarvationGuard? _active;
@@ -20,35 +21,18 @@ internal sealed partial class StarvationGuard(ISiloStatusOracle silos, ILogger<S
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
         => Task.Factory.StartNew(() => Run(stoppingToken), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    private static PoolSample Sample()
-    {
-        ThreadPool.GetMinThreads(out var minimum, out _);
-        return new PoolSample(ThreadPool.CompletedWorkItemCount, ThreadPool.PendingWorkItemCount, ThreadPool.ThreadCount, minimum);
-    }
-
-    /// <summary>Returns false if the application has fixed the minimum in its runtime settings.</summary>
-    private static bool TrySetMinimum(int minimum)
-    {
-        ThreadPool.GetMinThreads(out _, out var completionPorts);
-        return ThreadPool.SetMinThreads(minimum, completionPorts);
-    }
-
     private void Run(CancellationToken stopping)
     {
-        var rule = new StarvationRule();
+        var pool = new PoolGuard();
+        var starved = 0;
         while (!stopping.WaitHandle.WaitOne(Period))
         {
-            if (!IsOnDuty()) continue;
-
-            var sample = Sample();
-            if (rule.Next(sample) is not { } minimum || !TrySetMinimum(minimum)) continue;
-            if (minimum < sample.Minimum) continue;
-
-            var level = minimum < WarnedMinimum ? LogLevel.Information : LogLevel.Warning;
-            LogStarved(logger, level, sample.Threads);
+            var threads = IsOnDuty() ? pool.Step() : null;
+            starved = threads is null ? 0 : starved + 1;
+            if (starved is 1 or WarnedSamples) LogStarved(logger, starved == 1 ? LogLevel.Information : LogLevel.Warning, threads!.Value);
         }
 
-        if (rule.End(Sample()) is { } original) TrySetMinimum(original);
+        pool.End();
         Interlocked.CompareExchange(ref _active, null, this);
     }
 
@@ -60,7 +44,7 @@ internal sealed partial class StarvationGuard(ISiloStatusOracle silos, ILogger<S
     }
 
     [LoggerMessage(
-        Message = "All {Threads} threads of the thread pool are blocked, so this silo adds threads in order to stay in its cluster. Look "
-            + "for a database or a service that hangs, and for code that waits without await.")]
+        Message = "All {Threads} threads of the thread pool are taken, so this silo adds threads in order to stay in its cluster. Look "
+            + "for a database or a service that hangs, for code that waits without await, and for long parallel loops.")]
     private static partial void LogStarved(ILogger logger, LogLevel level, int threads);
 }
