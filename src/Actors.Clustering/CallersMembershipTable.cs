@@ -3,25 +3,33 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.Clustering;
 
 /// <summary>
-/// Wraps the membership table, and replaces exceptions of the database driver with <see cref="OrleansException"/>. The grain directory
-/// may read the table during a call to a grain, and the call then fails with the exception of that read. Orleans cannot send driver
+/// The membership table as Orleans' membership sees it. Exceptions of the database driver become <see cref="OrleansException"/>. The grain
+/// directory may read the table during a call to a grain, and the call then fails with the exception of that read. Orleans cannot send driver
 /// exceptions between silos: callers would get a missing codec error, which explains nothing and is not retried.
 /// It also drops the votes that <see cref="SlowSiloGrace"/> holds back.
 /// </summary>
 internal sealed class CallersMembershipTable(IMembershipTable table, SlowSiloGrace? grace) : IMembershipTable
 {
-    /// <summary>The key of the service that is the provider's own table. It throws the original exceptions.</summary>
-    internal const string Provider = "provider";
+    private const string Manager = "Orleans.Runtime.MembershipService.MembershipTableManager";
 
-    /// <summary>Wraps the table that the provider has registered.</summary>
-    internal static void Add(IServiceCollection services)
+    /// <summary>
+    /// Wraps the table for the class of Orleans that votes, because the application may choose its provider later. Returns false if the
+    /// silo has no such class.
+    /// </summary>
+    internal static bool TryAdd(IServiceCollection services)
     {
-        var added = services.Single(service => service.ServiceType == typeof(IMembershipTable) && !service.IsKeyedService);
-        services.Remove(added);
-        services.AddKeyedSingleton(Provider, (provider, _) => (IMembershipTable)(
-            added.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, added.ImplementationType!)));
-        services.AddSingleton<IMembershipTable>(provider => new CallersMembershipTable(
-            provider.GetRequiredKeyedService<IMembershipTable>(Provider), provider.GetService<SlowSiloGrace>()));
+        var manager = services.LastOrDefault(service => !service.IsKeyedService && service.ImplementationType?.FullName == Manager);
+        if (manager is null) return false;
+        services[services.IndexOf(manager)] = ServiceDescriptor.Singleton(manager.ServiceType, Create);
+        return true;
+
+        object Create(IServiceProvider provider)
+        {
+            // Orleans explains a missing table itself, and treats that of localhost by its type.
+            var table = FailoverExtensions.IsLocalhost(provider) ? null : provider.GetService<IMembershipTable>();
+            object[] wrapped = table is null ? [] : [new CallersMembershipTable(table, provider.GetRequiredService<SlowSiloGrace>())];
+            return ActivatorUtilities.CreateInstance(provider, manager.ImplementationType!, wrapped);
+        }
     }
 
     public Task<MembershipTableData> ReadAllAsync(CancellationToken cancellationToken) => ReadAsync(() => table.ReadAllAsync(cancellationToken));

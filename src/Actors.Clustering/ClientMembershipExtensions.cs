@@ -13,14 +13,12 @@ namespace Orleans.Hosting;
 internal static class ClientMembershipExtensions
 {
     /// <summary>
-    /// How long a silo or client waits for a response. Calls that wait return after at most 5 s. A call that was lost with its silo must fail
-    /// before <c>ActorsClient</c> gives up, so that it is repeated.
+    /// How long a silo or client waits for a response where Actors sets up Orleans. Calls that wait return after at most 5 s.
     /// </summary>
     internal static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// Sets the cluster's name, where its silos are listed, and how fast a lost silo is noticed. A client that starts before its silos waits
-    /// for them. To change <see cref="GatewayOptions"/> or <see cref="ClientMessagingOptions"/>, configure them after this.
+    /// Sets the cluster's name, and where its silos are listed. A client that starts before its silos waits for them.
     /// </summary>
     internal static IClientBuilder UseActorsMembership(this IClientBuilder client) => client.UseMembership(client.Services.GetClusteringOptions());
 
@@ -34,9 +32,7 @@ internal static class ClientMembershipExtensions
             options.ServiceId = clustering.ServiceId;
         });
 
-        // The client drops a dead or frozen gateway within seconds.
-        client.Configure<GatewayOptions>(options => options.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2));
-        client.Configure<ClientMessagingOptions>(options => options.ResponseTimeout = ResponseTimeout);
+        client.Services.ConfigureDefaults<ClientMessagingOptions>(options => options.ResponseTimeout = ResponseTimeout);
         client.UseClusterTls(clustering.ClusterId);
         switch (clustering.Provider)
         {

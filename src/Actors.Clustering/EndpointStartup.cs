@@ -31,7 +31,8 @@ internal sealed class EndpointStartup(IOptions<EndpointOptions> options, IServic
             CheckListeningAsync(silo ?? advertised, "Actors:Silo:Port", cancellationToken),
             CheckListeningAsync(gateway, "Actors:Silo:GatewayPort", cancellationToken)).ConfigureAwait(false);
         if (silo is not null && !silo.Equals(advertised)) await CheckAdvertisedAsync(advertised, cancellationToken).ConfigureAwait(false);
-        if (services.GetKeyedService<IMembershipTable>(CallersMembershipTable.Provider) is { } table) await ForgetLaterAsync(table, cancellationToken).ConfigureAwait(false);
+        if (FailoverExtensions.IsLocalhost(services) || services.GetService<IMembershipTable>() is not { } table) return;
+        await ForgetLaterAsync(table, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task CheckListeningAsync(IPEndPoint endpoint, string setting, CancellationToken cancellationToken)

@@ -1,37 +1,72 @@
 using Actors.Clustering;
 using Actors.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
 namespace Orleans.Hosting;
 
-/// <summary>Decides how fast a cluster notices a lost silo and moves its grains.</summary>
+/// <summary>Decides how fast a cluster notices a lost silo and moves its grains, wherever the application has not.</summary>
 internal static class FailoverExtensions
 {
-    internal static ISiloBuilder UseFastFailover(this ISiloBuilder silo)
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Adds short probes, and the grace that keeps them from ending silos that are only slow.</summary>
+    internal static void AddFastFailover(this IServiceCollection services)
     {
-        silo.Services.AddActorsOptions<FailoverOptions, FailoverOptionsValidator>("Actors:Clustering").AddSingleton<SlowSiloGrace>();
+        if (services.Any(service => service.ServiceType == typeof(SlowSiloGrace))) return;
+        services.AddActorsOptions<FailoverOptions, FailoverOptionsValidator>("Actors:Clustering").AddSingleton<SlowSiloGrace>();
+        services.AddHostedService<FailoverLine>();
 
-        // With Orleans' defaults, a failover takes 12 s after a kill and over a minute after the loss of a machine, mainly because of
-        // MaxProbeTimeout. SlowSiloGrace keeps these short probes from ending silos that are only overloaded.
-        silo.Configure<ClusterMembershipOptions>(options =>
-        {
-            options.ProbeTimeout = TimeSpan.FromSeconds(1);
-            options.MinProbeTimeout = TimeSpan.FromMilliseconds(500);
-            options.MaxProbeTimeout = TimeSpan.FromSeconds(1);
-            options.NumMissedProbesLimit = 2;
-            options.TableRefreshTimeout = TimeSpan.FromSeconds(2);
-            options.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(2);
+        // Short probes without the grace would be worse than slow ones.
+        if (!CallersMembershipTable.TryAdd(services)) return;
+        services.ConfigureDefaultsOfCluster<ClusterMembershipOptions>(ShortenProbes);
+        services.AddSingleton<IPostConfigureOptions<ClusterMembershipOptions>>(provider
+            => new PostConfigureOptions<ClusterMembershipOptions>(Options.DefaultName, IsLocalhost(provider) ? null : FitProbeRange));
 
-            // This check compares the clocks of two machines. A silo whose clock is minutes ahead would declare every joining silo dead.
-            options.EvictWhenMaxJoinAttemptTimeExceeded = false;
-        });
-#pragma warning disable ORLEANSEXP003 // Safety does not depend on it. It keeps activations in place when another silo stops.
-        silo.AddDistributedGrainDirectory();
-#pragma warning restore ORLEANSEXP003
+        // With a lease, the distributed directory blocks the grains of a dead silo for longer than a call may take.
+        services.ConfigureDefaultsOfCluster<GrainDirectoryOptions>(directory => directory.RangeLeaseDuration = TimeSpan.Zero);
+    }
 
-        // With a lease, the directory blocks the grains of a dead silo until the lease has expired: half a minute in a test. This is not
-        // needed here, because the store refuses the writes of a silo that is wrongly declared dead.
-        return silo.Configure<GrainDirectoryOptions>(options => options.RangeLeaseDuration = TimeSpan.Zero);
+    /// <summary>Sets values that every setting of the application overrides, whether it comes earlier or later in its code.</summary>
+    internal static void ConfigureDefaults<TOptions>(this IServiceCollection services, Action<TOptions> configure)
+        where TOptions : class
+        => services.InsertFirst(_ => new ConfigureOptions<TOptions>(configure));
+
+    /// <summary>Whether one silo holds the membership table in its memory. Such a cluster is for development, and ends with that silo.</summary>
+    internal static bool IsLocalhost(IServiceProvider services)
+        => services.ReadUnvalidated<DevelopmentClusterMembershipOptions>().PrimarySiloEndpoint is not null;
+
+    private static void ConfigureDefaultsOfCluster<TOptions>(this IServiceCollection services, Action<TOptions> configure)
+        where TOptions : class
+        => services.InsertFirst(provider => new ConfigureOptions<TOptions>(IsLocalhost(provider) ? null : configure));
+
+    private static void InsertFirst<TOptions>(this IServiceCollection services, Func<IServiceProvider, IConfigureOptions<TOptions>> create)
+        where TOptions : class
+        => services.Insert(0, ServiceDescriptor.Singleton(create));
+
+    private static void ShortenProbes(ClusterMembershipOptions options)
+    {
+        options.ProbeTimeout = ProbeTimeout;
+        options.NumMissedProbesLimit = 2;
+        options.TableRefreshTimeout = TimeSpan.FromSeconds(2);
+        options.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(2);
+    }
+
+    /// <summary>Orleans derives the range from the timeout until it is set. So an application's own timeout gets Orleans' range.</summary>
+    private static void FitProbeRange(ClusterMembershipOptions options)
+    {
+        if (options.ProbeTimeout != ProbeTimeout) return;
+        if (options.MinProbeTimeout > ProbeTimeout) options.ProbeTimeout = options.MinProbeTimeout;
+        else if (HasDerivedMaximum(options)) options.MaxProbeTimeout = ProbeTimeout;
+    }
+
+    private static bool HasDerivedMaximum(ClusterMembershipOptions options)
+    {
+        var (timeout, maximum) = (options.ProbeTimeout, options.MaxProbeTimeout);
+        options.ProbeTimeout *= 2;
+        var follows = options.MaxProbeTimeout != maximum;
+        options.ProbeTimeout = timeout;
+        return follows;
     }
 }

@@ -1,5 +1,4 @@
 using Actors.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Clustering;
@@ -11,7 +10,7 @@ namespace Actors.Clustering;
 /// for all state, and it is the best tested way to stop.
 /// </summary>
 internal sealed partial class MembershipWatch(
-    [FromKeyedServices(CallersMembershipTable.Provider)] IMembershipTable table, ISiloStatusOracle silo, TimeProvider time, ILogger<MembershipWatch> logger)
+    IMembershipTable table, ISiloStatusOracle silo, TimeProvider time, ILogger<MembershipWatch> logger)
     : PeriodicService("read the membership table", time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

@@ -64,7 +64,6 @@ internal static class SiloMembershipExtensions
     private static ISiloBuilder UseCluster(this ISiloBuilder silo, SiloEndpointOptions endpoints)
     {
         SecondMembershipCheck.Add(silo.Services);
-        CallersMembershipTable.Add(silo.Services);
         if (!BuildTool.IsRunning) silo.Services.AddHostedService<MembershipWatch>();
         silo.Configure<EndpointOptions>(options =>
         {
@@ -74,7 +73,11 @@ internal static class SiloMembershipExtensions
             options.SiloListeningEndpoint = endpoints.Listening(options.SiloPort);
             options.GatewayListeningEndpoint = endpoints.Listening(options.GatewayPort);
         });
-        return silo.UseFastFailover();
+        // This check compares the clocks of two machines. A silo whose clock is minutes ahead would declare every joining silo dead.
+        silo.Configure<ClusterMembershipOptions>(options => options.EvictWhenMaxJoinAttemptTimeExceeded = false);
+#pragma warning disable ORLEANSEXP003 // Safety does not depend on it. It keeps activations in place when another silo stops.
+        return silo.AddDistributedGrainDirectory();
+#pragma warning restore ORLEANSEXP003
     }
 
     private static void Bind(IConfiguration configuration, SiloEndpointOptions options)
