@@ -21,9 +21,9 @@ public sealed class ActorsClientOptions
     }
 
     /// <summary>
-    /// How long to wait for a response before a repeatable call is sent again with the same request id. From the sixth attempt on, the time
-    /// doubles. Calls that wait are not sent again. Shorter values recover sooner from a lost silo; longer ones spare
-    /// slow silos. 50 ms to 5 min. Default: 1 s.
+    /// How long to wait for a response before a repeatable call is sent again with the same request id. After five timeouts, the time
+    /// doubles. A call that waits gets three times as much after its wait. Shorter values recover sooner from a lost request; longer ones
+    /// spare slow silos. 50 ms to 5 min. Default: 1 s.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(1);
 

@@ -44,6 +44,8 @@ public static class ActorsClientServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<IClusterClientLifecycle>, SessionCloser>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IIncomingGrainCallFilter, BlockingRequest.CallFilter>());
         GlobalLimiterSetup.Register(services);
+        GatewayWatch.AddTo(services);
+        RepeatFilter.AddTo(services);
 
         // A tracer provider that was built outside the host could not add the filter itself.
         if (Traces.IsListened) TraceFilter.AddTo(services);
@@ -72,6 +74,7 @@ public static class ActorsClientServiceCollectionExtensions
         calls.Shutdown = provider.GetRequiredService<HostShutdown>();
         var lifetime = provider.GetService<OrleansLifetime>();
         calls.Lifetime = () => lifetime;
+        if (!services.IsService(typeof(ILocalSiloDetails))) calls.Losses = provider.GetRequiredService<SiloLosses>();
         calls.Logger = provider.GetService<ILogger<ActorsClient>>() ?? calls.Logger;
         return calls;
     }

@@ -1,4 +1,5 @@
 using Actors.Faults;
+using Actors.Faults.Failover;
 using Actors.Faults.Food;
 using Actors.Faults.Histories;
 using Actors.Faults.Robustness;
@@ -16,6 +17,9 @@ return args switch
     [SubscriberWorker.Argument, ..] => await SubscriberWorker.RunAsync(args[1..]),
     [FoodSilo.Argument, var tickets] => await FoodSilo.RunAsync(tickets),
     [LookupSilo.Argument] => await LookupSilo.RunAsync(),
+    [FailoverHosts.SiloArgument, var hosting] => await FailoverHosts.RunSiloAsync(Enum.Parse<SiloHosting>(hosting)),
+    [FailoverHosts.ClientArgument, var hosting] => await FailoverHosts.RunClientAsync(Enum.Parse<SiloHosting>(hosting)),
+    [FailoverCommand.Name, ..] => await FailoverCommand.RunAsync(args[1..]),
     [RobustnessCommand.Name, ..] => await RobustnessCommand.RunAsync(args[1..]),
     [SomeCommand.Name, ..] => await SomeCommand.RunAsync(args[1..], RunTestsAsync),
     _ => await RunTestsAsync(args),

@@ -70,7 +70,11 @@ public sealed class NodeProcess : ServerProcess
 
     /// <summary>The running suite's own program as a silo that is not started yet. The arguments select it.</summary>
     public static NodeProcess Own(IReadOnlyDictionary<string, string>? settings, params string[] arguments)
-        => new(Assembly.GetEntryAssembly()!.Location, settings, place: null) { Arguments = arguments };
+        => Own(settings, ServerPlace.Loopback, arguments);
+
+    /// <summary>The same on another host.</summary>
+    public static NodeProcess Own(IReadOnlyDictionary<string, string>? settings, ServerPlace place, params string[] arguments)
+        => new(Assembly.GetEntryAssembly()!.Location, settings, place) { Arguments = arguments };
 
     /// <summary>The folder of another build that it runs from its next start on; null for this one.</summary>
     public string? OtherBuild { get; set; }

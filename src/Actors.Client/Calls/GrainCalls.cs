@@ -14,15 +14,16 @@ namespace Actors.Calls;
 /// <param name="grains">An Orleans cluster client, or a silo's grain factory.</param>
 /// <param name="options">The timeouts.</param>
 /// <param name="time">The clock of timeouts and of delays between attempts.</param>
-public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOptions> options, TimeProvider time)
+public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOptions> options, TimeProvider time)
 {
-    private const int AttemptsBeforeBackoff = 4;
+    private const int TimeoutsBeforeBackoff = 4;
+    private const int AttemptTimeoutsAfterWait = 3;
     private const int AttemptTimeoutsWhenLate = 4;
 
     private const string OtherVersion = "The silos use a version of Actors that is incompatible with this process. "
         + "Use the same version of its packages in both. In an upgrade, update the silos first.";
 
-    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500));
+    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(300));
 
     private readonly ActorsClientOptions _options = (options ?? throw new ArgumentNullException(nameof(options))).Value;
 
@@ -32,6 +33,7 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
         Repeatable,
         Read,
         List,
+        Method,
     }
 
     /// <summary>Whether a debugger is attached to this process. An unanswered call then has no time limit.</summary>
@@ -51,8 +53,11 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// <summary>The stop of this process. It is null for a client that outlives its host.</summary>
     internal HostShutdown? Shutdown { get; set; }
 
-    /// <summary>Gets the exceptions of the application's code that the client runs in the background.</summary>
+    /// <summary>Gets failed attempts, and the exceptions of the application's code that the client runs in the background.</summary>
     internal ILogger Logger { get; set; } = NullLogger.Instance;
+
+    /// <summary>Null in a silo, where Orleans ends the calls to a dead silo itself.</summary>
+    internal SiloLosses? Losses { get; set; }
 
     /// <summary>Limits the new work of this process.</summary>
     internal Admission Admission { get; init; } = new(options.Value, TimeProvider.System);
@@ -132,50 +137,65 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     /// <summary>Returns how long the next poll of a wait may take: the time left, from zero to a maximum.</summary>
     internal static TimeSpan NextSlice(TimeSpan left, TimeSpan max) => TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, max.Ticks));
 
+    /// <summary>Calls a repeatable method of the application's. Only it knows how long it takes, so Orleans limits each attempt.</summary>
+    internal Task<T> InvokeMethodAsync<T>(Func<CancellationToken, Task<T>> call, TimeSpan responseTimeout, CancellationToken cancellationToken)
+        => CallAsync(call, CallKind.Method, responseTimeout, cancellationToken);
+
     private async Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CallKind kind, TimeSpan wait, CancellationToken cancellationToken)
     {
+        // The application can call its grains in the middle of the silo's start.
         var lifetime = Lifetime();
-        if (lifetime is { IsRunning: false }) await lifetime.EnterAsync(_options.CallTimeout, cancellationToken).ConfigureAwait(false);
+        var needsStart = lifetime is { IsRunning: false } && kind != CallKind.Method;
+        if (needsStart) await lifetime!.EnterAsync(_options.CallTimeout, cancellationToken).ConfigureAwait(false);
         var waits = wait > TimeSpan.Zero;
         var started = time.GetTimestamp();
         var timeout = _options.CallTimeout + wait - Admission.Waited;
         var unanswered = false;
+        var timeouts = 0;
         Exception? last = null;
         for (var attempt = 0; ; attempt++)
         {
+            var loss = kind == CallKind.Once ? default : Losses?.Next ?? default;
             try
             {
-                var limit = kind is CallKind.Once or CallKind.List || waits ? TimeSpan.MaxValue : AttemptLimit(attempt);
-                return await AttemptAsync(call, attempt, limit, Remaining(), cancellationToken).ConfigureAwait(false);
+                var limits = new AttemptLimits(AttemptLimit(kind, wait, timeouts), Remaining(), loss);
+                return await AttemptAsync(call, attempt, limits, cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception exception) when (NothingHappened(exception) || NotNow(exception) || OutcomeIsUnknown(exception))
+            catch (Exception exception) when (IsUnknown(exception) || CallFaults.NothingHappened(exception) || CallFaults.NotNow(exception))
             {
                 cancellationToken.ThrowIfCancellationRequested();
+                var elapsed = time.GetElapsedTime(started).TotalSeconds;
+                LogAttempt(Logger, attempt + 1, elapsed, exception.Message);
 
                 // A timeout says less than what an earlier attempt has met.
                 if (last is null || exception is not TimeoutException) last = exception;
-                unanswered |= OutcomeIsUnknown(exception);
-                var retries = NothingHappened(exception)
-                    || (NotNow(exception) && (waits || unanswered))
-                    || (OutcomeIsUnknown(exception) && kind != CallKind.Once);
-                var delay = RetryDelay(attempt);
+                if (exception is TimeoutException) timeouts++;
+                if (exception is SiloUnavailableException) timeouts = 0;
+                unanswered |= IsUnknown(exception);
+                var retries = CallFaults.NothingHappened(exception)
+                    || (CallFaults.NotNow(exception) && (waits || unanswered))
+                    || (IsUnknown(exception) && kind != CallKind.Once);
+                var delay = RetryDelay(exception is TimeoutException || loss.IsCancellationRequested ? 0 : attempt);
                 if (!retries || Remaining() <= delay || lifetime is { HasStopped: true })
                 {
                     // Without time left the outcome counts as unknown: an earlier call of the same request, such as a poll of a lock's queue, may
                     // still take effect.
-                    var unknown = (unanswered || retries) && kind is (CallKind.Once or CallKind.Repeatable);
-                    throw new ActorsException(Explain(last, unknown), last);
+                    var unknown = (unanswered || retries) && kind is not (CallKind.Read or CallKind.List);
+                    throw new ActorsException(CallFaults.Explain(last, unknown), last);
                 }
 
                 await Task.Delay(delay, time, cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception exception) when (exception is TypeLoadException or SerializerException)
+            catch (Exception exception) when (exception is TypeLoadException or SerializerException && kind != CallKind.Method)
             {
                 // One side does not know the method or a type of the other. The request may have been carried out, and only its reply is unknown.
                 var code = kind is CallKind.Once or CallKind.Repeatable ? ActorsErrorCode.OutcomeUnknown : ActorsErrorCode.Unavailable;
                 throw new ActorsException(new Refusal(code, OtherVersion), exception);
             }
         }
+
+        bool IsUnknown(Exception exception)
+            => CallFaults.OutcomeIsUnknown(exception) || (kind == CallKind.Method && CallFaults.MetOutage(exception));
 
         TimeSpan Remaining()
         {
@@ -185,14 +205,14 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     }
 
     private async Task<T> AttemptAsync<T>(
-        Func<CancellationToken, Task<T>> call, int attempt, TimeSpan limit, TimeSpan remaining, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<T>> call, int attempt, AttemptLimits limits, CancellationToken cancellationToken)
     {
         // Nearly every call succeeds at the first attempt, which therefore does not pay for a token of its own.
         using var ended = attempt == 0 ? null : CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var answer = call(ended?.Token ?? cancellationToken);
         try
         {
-            return await AwaitAnswerAsync(answer, limit, remaining, cancellationToken).ConfigureAwait(false);
+            return await AwaitAnswerAsync(answer, limits, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException) when (!answer.IsFaulted && IsDebugged())
         {
@@ -207,58 +227,41 @@ public sealed class GrainCalls(IGrainFactory grains, IOptions<ActorsClientOption
     }
 
     /// <exception cref="TimeoutException">The call should be sent again, or has no time left.</exception>
-    private async Task<T> AwaitAnswerAsync<T>(Task<T> answer, TimeSpan limit, TimeSpan remaining, CancellationToken cancellationToken)
+    private async Task<T> AwaitAnswerAsync<T>(Task<T> answer, AttemptLimits limits, CancellationToken cancellationToken)
     {
+        var (limit, remaining, loss) = limits;
         try
         {
-            return await answer.WaitAsync(Min(limit, remaining), time, cancellationToken).ConfigureAwait(false);
+            return await answer.WaitUnlessLostAsync(Min(limit, remaining), time, loss, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException) when (!answer.IsFaulted && Admission.ExpectsLateAnswer)
         {
             // A repeat would join the queue that delays the answer, and the answer would be thrown away.
             var longer = Min(_options.AttemptTimeout * AttemptTimeoutsWhenLate, remaining);
             if (longer <= limit) throw;
-            return await answer.WaitAsync(longer - limit, time, cancellationToken).ConfigureAwait(false);
+            return await answer.WaitUnlessLostAsync(longer - limit, time, loss, cancellationToken).ConfigureAwait(false);
         }
 
         static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
     }
 
-    // Orleans does not report a request that was lost with its silo; the caller only sees a timeout, which must be longer than the longest
-    // wait. So repeatable requests are sent again much earlier. The first limits are equal, to recover soon after a failover. Later ones
-    // double, to spare silos that are slow because they are busy.
-    private TimeSpan AttemptLimit(int attempt)
-        => new Backoff(_options.AttemptTimeout, TimeSpan.MaxValue).After(Math.Min(attempt - AttemptsBeforeBackoff, 20) + 1);
+    // A request can be lost without a word, and Orleans' response timeout can be longer than the whole call. So repeatable requests are
+    // sent again much earlier. The first limits are equal. Later ones double, to spare silos that are slow because they are busy.
+    private TimeSpan AttemptLimit(CallKind kind, TimeSpan wait, int timeouts)
+    {
+        if (kind is CallKind.Once or CallKind.List or CallKind.Method) return TimeSpan.MaxValue;
+        var limit = new Backoff(_options.AttemptTimeout, TimeSpan.MaxValue).After(Math.Min(timeouts - TimeoutsBeforeBackoff, 20) + 1);
+        return wait > TimeSpan.Zero ? wait + (limit * AttemptTimeoutsAfterWait) : limit;
+    }
 
     private static TimeSpan RetryDelay(int attempt) => Retries.After(attempt + 1, Random.Shared.NextDouble());
 
-    // The last failure is the whole truth only if no earlier attempt may have been carried out.
-    private static Refusal Explain(Exception last, bool mayHaveHappened) => (last as RecordFaultException)?.Code switch
-    {
-        ActorsErrorCode.RowHeld when mayHaveHappened => Unknown(" A transaction in the database holds the row."),
-        _ when mayHaveHappened => Unknown(""),
-        ActorsErrorCode.RowHeld => new Refusal(ActorsErrorCode.RowHeld, last.Message),
-        ActorsErrorCode.Unavailable => new Refusal(ActorsErrorCode.Unavailable, last.Message),
-        ActorsErrorCode.Overloaded => new Refusal(ActorsErrorCode.Overloaded, last.Message).With("retryAfterSeconds", "1"),
-        _ => new Refusal(ActorsErrorCode.Unavailable, "The service did not respond in time. Nothing was changed. Try again."),
-    };
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Attempt {Attempt} of a call has failed {Seconds:0.000} s after its start: {Fault}")]
+    private static partial void LogAttempt(ILogger logger, int attempt, double seconds, string fault);
 
-    private static Refusal Unknown(string reason) => new(
-        ActorsErrorCode.OutcomeUnknown,
-        $"The outcome of the request is unknown.{reason} Retry with the same request id. If it had none, read the current state first.");
-
-    private static bool NothingHappened(Exception exception) => exception is RecordFaultException { Code: ActorsErrorCode.Fenced };
-
-    /// <summary>Whether nothing was changed, and an immediate retry would most likely end in the same way.</summary>
-    private static bool NotNow(Exception exception)
-        => exception is RecordFaultException { Code: ActorsErrorCode.Overloaded or ActorsErrorCode.RowHeld or ActorsErrorCode.Unavailable };
-
-    // Orleans passes on exceptions that end a silo's own work in the middle of a call: an activation that fails to start throws a
-    // cancellation, a silo that stops disposes its services.
-    private static bool OutcomeIsUnknown(Exception exception) => exception
-        is RecordFaultException { Code: ActorsErrorCode.OutcomeUnknown }
-        or TimeoutException
-        or OrleansException
-        or OperationCanceledException
-        or ObjectDisposedException;
+    /// <summary>What ends an attempt without an answer.</summary>
+    /// <param name="Limit">Its own time.</param>
+    /// <param name="Remaining">The time that the whole call has left.</param>
+    /// <param name="Loss">Is cancelled when a silo is lost after the attempt was sent.</param>
+    private readonly record struct AttemptLimits(TimeSpan Limit, TimeSpan Remaining, CancellationToken Loss);
 }

@@ -29,7 +29,7 @@ internal static class RobustnessCommand
         foreach (var option in new Option[] { seed, minutes, only, build, folder, defaults }) command.Options.Add(option);
         command.SetAction(async parsed =>
         {
-            if (!Sandbox.IsInside) return await OutsideAsync(args);
+            if (!Sandbox.IsInside) return await Sandbox.RunCommandAsync([Name, .. args]);
             var kept = parsed.GetValue(folder)?.FullName;
             var options = new RobustnessOptions(
                 parsed.GetValue(seed) ?? Random.Shared.Next(),
@@ -41,13 +41,6 @@ internal static class RobustnessCommand
             return await InsideAsync(options, kept is not null);
         });
         return await command.Parse(args).InvokeAsync();
-    }
-
-    private static async Task<int> OutsideAsync(string[] args)
-    {
-        if (Sandbox.Missing() is not { } missing) return await Sandbox.RunAsync([Name, .. args], Console.WriteLine, CancellationToken.None);
-        await Console.Error.WriteLineAsync(missing);
-        return 2;
     }
 
     private static async Task<int> InsideAsync(RobustnessOptions options, bool keep)

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Actors.Faults.Robustness;
 
 /// <summary>Short runs of the robustness suite, each with one group of faults; <see cref="RobustnessCommand"/> mixes them in longer ones.</summary>
@@ -25,17 +23,5 @@ public sealed class RobustnessTests
     [SagaScenario(30, 34)]
     public Task Nothing_is_violated_while_Redis_and_PostgreSQL_fail() => RunAsync(Nemeses.Servers);
 
-    private static async Task RunAsync(string faults)
-    {
-        Sandbox.Require();
-        var said = new StringBuilder();
-        var code = await Sandbox.RunAsync([RobustnessCommand.Name, "--only", faults], Say, Cancel);
-        Assert.True(code == 0, $"The run ended with {code}:\n{said}");
-
-        void Say(string line)
-        {
-            lock (said) said.AppendLine(line);
-            TestContext.Current.TestOutputHelper?.WriteLine(line);
-        }
-    }
+    private static Task RunAsync(string faults) => Sandbox.AssertSucceedsAsync([RobustnessCommand.Name, "--only", faults]);
 }

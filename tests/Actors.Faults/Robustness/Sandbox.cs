@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 
 namespace Actors.Faults.Robustness;
 
@@ -24,6 +25,29 @@ internal static class Sandbox
     }
 
     internal static bool IsInside => Environment.GetEnvironmentVariable(Mark) is not null;
+
+    /// <summary>Runs a command of this program for a person at a console.</summary>
+    internal static async Task<int> RunCommandAsync(IReadOnlyList<string> arguments)
+    {
+        if (Missing() is not { } missing) return await RunAsync(arguments, Console.WriteLine, CancellationToken.None);
+        await Console.Error.WriteLineAsync(missing);
+        return 2;
+    }
+
+    /// <summary>Runs a command of this program as a test.</summary>
+    internal static async Task AssertSucceedsAsync(IReadOnlyList<string> arguments)
+    {
+        Require();
+        var said = new StringBuilder();
+        var code = await RunAsync(arguments, Say, Cancel);
+        Assert.True(code == 0, $"The run ended with {code}:\n{said}");
+
+        void Say(string line)
+        {
+            lock (said) said.AppendLine(line);
+            TestContext.Current.TestOutputHelper?.WriteLine(line);
+        }
+    }
 
     internal static async Task<int> RunAsync(IReadOnlyList<string> arguments, Action<string> say, CancellationToken cancellationToken)
     {

@@ -67,10 +67,17 @@ internal sealed class TestNetwork
     /// <summary>Breaks the connections that one has opened to the other, and only the one is told. It takes a kernel that can (<c>ss -K</c>).</summary>
     internal static Task BreakAsync(ServerPlace from, ServerPlace to) => RunAsync([.. Inside(from), "ss", "--kill", "dst", to.Address]);
 
+    /// <summary>From now on the host is gone, and nobody is told.</summary>
+    internal static Task UnplugAsync(ServerPlace host) => RunAsync("ip", "link", "set", WireOf(host), "nomaster");
+
+    internal static Task PlugAsync(ServerPlace host) => RunAsync("ip", "link", "set", WireOf(host), "master", "wire");
+
     internal async Task HealAsync()
     {
         foreach (var host in _hosts) await RunAsync([.. Inside(host), "nft", "flush", "set", "inet", "faults", "silent"]);
     }
+
+    private static string WireOf(ServerPlace host) => $"wire-{host.Address.Split('.')[^1]}";
 
     private static string[] Inside(ServerPlace host) => ["ip", "netns", "exec", host.Namespace!];
 
