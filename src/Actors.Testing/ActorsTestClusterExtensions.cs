@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Actors;
 using Actors.Hosting;
 using Actors.Testing;
+using Actors.Testing.Crashes;
 using Actors.Testing.Storage;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,6 +38,7 @@ public static class ActorsTestClusterExtensions
         ArgumentNullException.ThrowIfNull(cluster);
         var silos = Silos(configure);
         cluster.Options.ConfigureFileLogging = false;
+        GateServices.AddTo(cluster.Options);
         return cluster.ConfigureSilo((_, silo) => silos(silo)).ConfigureClient(AddClient);
     }
 
@@ -59,11 +61,13 @@ public static class ActorsTestClusterExtensions
     }
 
     /// <inheritdoc cref="ActorsTestHost.SettleAsync"/>
-    public static Task SettleAsync(
+    public static async Task SettleAsync(
         this InProcessTestCluster cluster, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        return Settling.SettleAsync([.. cluster.GetActiveSilos().Select(silo => silo.ServiceProvider)], timeout, cancellationToken);
+        var running = cluster.GetActiveSilos().Where(silo => silo.SiloHost is not GatedHost { Gate.IsOpen: false }).ToList();
+        await Settling.UntilNoneAsync(() => Task.FromResult(FindUnnoticedLoss(running)), timeout, cancellationToken).ConfigureAwait(false);
+        await Settling.SettleAsync([.. running.Select(silo => silo.ServiceProvider)], timeout, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="ActorsTestHost.SettleAsync"/>
@@ -73,6 +77,13 @@ public static class ActorsTestClusterExtensions
         var silos = cluster.GetActiveSilos().OfType<InProcessSiloHandle>().Select(silo => silo.ServiceProvider);
         return Settling.SettleAsync([.. silos], timeout, cancellationToken);
     }
+
+    // The work of a lost silo goes on only when the others have declared it dead.
+    private static string? FindUnnoticedLoss(List<InProcessSiloHandle> running) => (
+        from silo in running
+        from lost in (silo.SiloHost as GatedHost)?.Faults.Lost ?? []
+        where silo.ServiceProvider.GetRequiredService<ISiloStatusOracle>().IsFunctionalDirectory(lost)
+        select $"{silo.Name} still takes the lost silo {lost} for a member.").FirstOrDefault();
 
     private static Action<ISiloBuilder> Silos(Action<ActorsBuilder>? configure)
     {

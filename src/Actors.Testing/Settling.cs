@@ -12,7 +12,11 @@ internal static class Settling
     /// <summary>Waits until the silos have nothing to do.</summary>
     internal static Task SettleAsync(IReadOnlyList<IServiceProvider> silos, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        if (silos.Count == 0) throw new InvalidOperationException("The cluster has no running silo in this process. Deploy it first.");
+        if (silos.Count == 0)
+        {
+            throw new InvalidOperationException("The cluster has no running silo in this process. Deploy it first, or start or thaw one.");
+        }
+
         var work = new UnfinishedWork(silos);
         var pending = new PendingWork(silos, timeout, cancellationToken);
         return UntilNoneAsync(() => pending.DrainAroundAsync(() => work.FindAsync(cancellationToken)), timeout, cancellationToken);

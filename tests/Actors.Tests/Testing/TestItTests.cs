@@ -84,8 +84,25 @@ public sealed class TestItTests
         var alice = cluster.Client.GetActorsClient().Entities.Get<Account>("alice");
         await alice.ExecuteAsync(new Open("Alice"));
 
-        await cluster.KillSiloAsync(cluster.Silos[0]);
+        await cluster.CrashSiloAsync(cluster.Silos[0]);
 
         Assert.Equal("Alice", (await alice.DescribeAsync())?.State.Owner);
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task An_account_survives_a_frozen_silo()
+    {
+        await using var cluster = new InProcessTestClusterBuilder(3).AddActors(actors => actors.AddEntity<Account>()).Build();
+        await cluster.DeployAsync();
+        var alice = cluster.Client.GetActorsClient().Entities.Get<Account>("alice");
+        await alice.ExecuteAsync(new Open("Alice"));
+
+        await using (cluster.FreezeSilo(cluster.Silos[1]))
+        {
+            await alice.ExecuteAsync(new Deposit(100));
+        }
+
+        Assert.Equal(100, (await alice.DescribeAsync())?.State.Balance);
     }
 }

@@ -67,7 +67,7 @@ public sealed class TransferTests
         await OpenAsync(actors, "bob", 0);
 
         var transfer = await actors.Sagas.StartAsync("t-1", new TransferInput("alice", "bob", 30));
-        await cluster.KillSiloAsync(cluster.Silos[1]);
+        await cluster.CrashSiloAsync(cluster.Silos[1]);
         await transfer.ResultAsync();
 
         Assert.Equal(30, await BalanceAsync(actors, "bob"));
