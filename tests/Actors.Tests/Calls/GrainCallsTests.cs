@@ -208,6 +208,65 @@ public sealed class GrainCallsTests : IAsyncDisposable
         Assert.Equal(1, _attempts);
     }
 
+    [Theory]
+    [InlineData("wait")]
+    [InlineData("list")]
+    [InlineData("command")]
+    public async Task A_call_without_an_answer_is_sent_again_as_soon_as_a_silo_is_lost(string kind)
+    {
+        var calls = Create(callTimeout: TimeSpan.FromMinutes(5), attemptTimeout: TimeSpan.FromMinutes(5));
+        calls.Losses = new SiloLosses();
+        var call = kind switch
+        {
+            "wait" => calls.ReadAsync(LoseFirstAsync, Cancel, wait: TimeSpan.FromSeconds(5)),
+            "list" => calls.ListAsync(LoseFirstAsync, Cancel),
+            _ => calls.InvokeAsync(LoseFirstAsync, repeatable: true, Cancel),
+        };
+
+        calls.Losses.NotifyGatewayCountChanged(2, 3, connectionRecovered: false);
+
+        Assert.Equal([2], (await call.WaitAsync(Eventually.DefaultTimeout, Cancel)).Items);
+    }
+
+    [Fact]
+    public async Task The_loss_of_a_silo_does_not_end_a_call_that_may_not_be_repeated()
+    {
+        _calls.Losses = new SiloLosses();
+        var call = _calls.InvokeAsync(AnswerLateAsync, repeatable: false, Cancel);
+
+        _calls.Losses.Announce();
+
+        Assert.Equal(1, await call);
+
+        async Task<int> AnswerLateAsync(CancellationToken attempt)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(500), _time.Clock, attempt);
+            return ++_attempts;
+        }
+    }
+
+    [Fact]
+    public async Task A_wait_that_is_lost_without_a_word_is_sent_again_within_the_calls_time()
+        => Assert.Equal([2], (await _calls.ReadAsync(LoseFirstAsync, Cancel, wait: TimeSpan.FromMilliseconds(200))).Items);
+
+    [Fact]
+    public async Task Attempts_that_are_rejected_at_once_do_not_lengthen_the_limit_of_later_ones()
+    {
+        var calls = Create(callTimeout: TimeSpan.FromSeconds(10), attemptTimeout: TimeSpan.FromMilliseconds(100));
+
+        Assert.Equal(14, await calls.InvokeAsync(RejectAndLoseAsync, repeatable: true, Cancel));
+
+        Task<int> RejectAndLoseAsync(CancellationToken attempt) => ++_attempts switch
+        {
+            < 13 => Task.FromException<int>(new OrleansException("The message was rejected.")),
+            13 => new TaskCompletionSource<int>().Task,
+            _ => Task.FromResult(_attempts),
+        };
+    }
+
+    private Task<Page<int>> LoseFirstAsync(CancellationToken attempt)
+        => ++_attempts == 1 ? new TaskCompletionSource<Page<int>>().Task : Task.FromResult(new Page<int>([_attempts]));
+
     private GrainCalls Create(TimeSpan callTimeout, TimeSpan attemptTimeout, bool debugged = false) => new(
         FakeGrainFactory.For(new FakeLeaderGrain()),
         Options.Create(new ActorsClientOptions { CallTimeout = callTimeout, AttemptTimeout = attemptTimeout }),

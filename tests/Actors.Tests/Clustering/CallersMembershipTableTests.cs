@@ -8,19 +8,12 @@ namespace Actors.Tests.Clustering;
 /// <summary>What a caller of a grain is told when the grain directory could not read the membership table on the way to it.</summary>
 public sealed class CallersMembershipTableTests
 {
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task What_the_driver_throws_is_told_as_what_Orleans_can_send_from_silo_to_silo(bool byFactory)
+    [Fact]
+    public async Task What_the_driver_throws_is_told_as_what_Orleans_can_send_from_silo_to_silo()
     {
-        // As the providers add theirs, for Redis and for PostgreSQL.
-        var services = new ServiceCollection();
-        if (byFactory) services.AddSingleton<IMembershipTable>(_ => new Away());
-        else services.AddSingleton<IMembershipTable, Away>();
-        CallersMembershipTable.Add(services);
-        services.AddSerializer();
-        await using var provider = services.BuildServiceProvider();
-        var table = provider.GetRequiredService<IMembershipTable>();
+        await using var provider = new ServiceCollection().AddSerializer().BuildServiceProvider();
+        IMembershipTable own = new Away();
+        var table = new CallersMembershipTable(own, grace: null);
         Func<Task>[] reads = [() => table.ReadAllAsync(Cancel), () => table.ReadRowAsync(SiloAddress.Zero, Cancel)];
         var serializer = provider.GetRequiredService<Serializer>();
         foreach (var read in reads)
@@ -30,8 +23,6 @@ public sealed class CallersMembershipTableTests
             Assert.IsType<OrleansException>(serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(told)));
         }
 
-        // Who watches for the table's loss goes by what the driver says.
-        var own = provider.GetRequiredKeyedService<IMembershipTable>(CallersMembershipTable.Provider);
         var raw = await Assert.ThrowsAsync<RedisTimeoutException>(() => own.ReadAllAsync(Cancel));
         Assert.Throws<CodecNotFoundException>(() => serializer.SerializeToArray<Exception>(raw));
     }

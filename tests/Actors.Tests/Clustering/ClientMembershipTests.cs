@@ -7,13 +7,12 @@ namespace Actors.Tests.Clustering;
 
 public sealed class ClientMembershipTests
 {
-    /// <summary>With Orleans' own settings, calls to a silo that has died hang for half a minute, and it is called for a minute more.</summary>
     [Fact]
-    public void A_client_drops_a_dead_gateway_within_seconds()
+    public void A_client_gets_the_defaults_of_Actors()
     {
         var (gateways, messaging) = Build(client => client.UseActorsMembership());
 
-        Assert.Equal((2, 8), (gateways.GatewayListRefreshPeriod.TotalSeconds, messaging.ResponseTimeout.TotalSeconds));
+        Assert.Equal((12, 8), (gateways.GatewayListRefreshPeriod.TotalSeconds, messaging.ResponseTimeout.TotalSeconds));
     }
 
     [Fact]
@@ -30,7 +29,7 @@ public sealed class ClientMembershipTests
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         new ActorsBuilder(builder.Services).UseRedisClustering("127.0.0.1:1");
-        builder.UseOrleansClient(configure);
+        builder.UseOrleansClient(configure).Services.AddActorsClient();
         using var host = builder.Build();
         return (host.Services.GetRequiredService<IOptions<GatewayOptions>>().Value, host.Services.GetRequiredService<IOptions<ClientMessagingOptions>>().Value);
     }

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Actors.Calls;
 using Actors.Clustering;
 using Actors.Tests.Layout;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -16,16 +18,79 @@ public sealed class FailoverDefaultsTests
     [Fact]
     public void A_call_outlasts_the_failover_of_a_frozen_silo_and_an_attempt_that_was_lost_in_it()
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
-        builder.UseOrleans(silo => silo.UseFastFailover());
-        using var services = builder.Services.BuildServiceProvider();
-        var membership = services.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value;
+        var membership = Read<ClusterMembershipOptions>(_ => { });
 
         var silence = membership.MaxProbeTimeout * (membership.NumMissedProbesLimit + 1);
         var failover = silence + new FailoverOptions().SlowSiloTimeout + membership.TableRefreshTimeout;
-        var needed = failover + ClientMembershipExtensions.ResponseTimeout + _client.AttemptTimeout;
+        var needed = failover + (_client.AttemptTimeout * 8) + _client.AttemptTimeout;
 
         Assert.InRange(needed, TimeSpan.Zero, _client.CallTimeout);
+    }
+
+    [Theory]
+    [InlineData(null, null, null, "0.5 1 1")]
+    [InlineData(5d, null, null, "2.5 5 20")]
+    [InlineData(null, 3d, null, "3 3 12")]
+    [InlineData(null, null, 4d, "0.5 1 4")]
+    public void A_probe_setting_of_the_application_wins_and_leaves_a_valid_range(double? timeout, double? min, double? max, string expected)
+    {
+        var probes = Read<ClusterMembershipOptions>(options =>
+        {
+            if (timeout is not null) options.ProbeTimeout = TimeSpan.FromSeconds(timeout.Value);
+            if (min is not null) options.MinProbeTimeout = TimeSpan.FromSeconds(min.Value);
+            if (max is not null) options.MaxProbeTimeout = TimeSpan.FromSeconds(max.Value);
+        });
+
+        TimeSpan[] range = [probes.MinProbeTimeout, probes.ProbeTimeout, probes.MaxProbeTimeout];
+        Assert.Equal(expected, string.Join(' ', range.Select(time => time.TotalSeconds.ToString(CultureInfo.InvariantCulture))));
+    }
+
+    [Fact]
+    public void The_values_of_Orleans_can_be_kept()
+    {
+        var kept = Read<ClusterMembershipOptions>(membership =>
+        {
+            membership.ProbeTimeout = TimeSpan.FromSeconds(5);
+            membership.NumMissedProbesLimit = 3;
+            membership.TableRefreshTimeout = TimeSpan.FromSeconds(60);
+            membership.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(30);
+        });
+
+        Assert.Equivalent(new ClusterMembershipOptions(), kept);
+    }
+
+    [Fact]
+    public void A_silo_of_the_applications_own_keeps_its_response_timeout_and_blocks_no_grain_of_a_dead_silo()
+    {
+        Assert.Equal(TimeSpan.FromSeconds(30), Read<SiloMessagingOptions>(_ => { }).ResponseTimeout);
+        Assert.Equal(TimeSpan.Zero, Read<GrainDirectoryOptions>(_ => { }).RangeLeaseDuration);
+    }
+
+    [Fact]
+    public void AddActorsServer_keeps_a_response_timeout_that_was_set_before_it()
+    {
+        var builder = WebApplication.CreateBuilder();
+        builder.Services.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(30));
+        using var services = builder.AddActorsServer().Services.BuildServiceProvider();
+
+        Assert.Equal(30, services.GetRequiredService<IOptions<SiloMessagingOptions>>().Value.ResponseTimeout.TotalSeconds);
+    }
+
+    [Fact]
+    public void A_cluster_on_localhost_keeps_the_values_of_Orleans()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.UseOrleans(silo => silo.AddActors().UseLocalhostClustering());
+        using var services = builder.Services.BuildServiceProvider();
+
+        Assert.Equivalent(new ClusterMembershipOptions(), services.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value);
+    }
+
+    [Fact]
+    public void A_client_can_be_made_to_read_its_gateways_and_avoids_a_stopping_silo_until_it_has_left()
+    {
+        Assert.NotNull(GatewayWatch.Refresh);
+        Assert.True(GatewayWatch.RefreshPeriod > 2 * new SiloMessagingOptions().ClientGatewayShutdownNotificationTimeout);
     }
 
     [Fact]
@@ -35,5 +100,15 @@ public sealed class FailoverDefaultsTests
         var seconds = int.Parse(Regex.Match(nginx, @"proxy_read_timeout (\d+)s;").Groups[1].Value, CultureInfo.InvariantCulture);
 
         Assert.InRange(TimeSpan.FromSeconds(60) + _client.CallTimeout, TimeSpan.Zero, TimeSpan.FromSeconds(seconds - 1));
+    }
+
+    /// <summary>The application's setting comes before <c>AddActors</c>, and its membership after.</summary>
+    private static TOptions Read<TOptions>(Action<TOptions> own)
+        where TOptions : class
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.UseOrleans(silo => silo.Configure(own).AddActors().UseRedisClustering("127.0.0.1:1"));
+        using var services = builder.Services.BuildServiceProvider();
+        return services.GetRequiredService<IOptions<TOptions>>().Value;
     }
 }
