@@ -28,6 +28,7 @@ public static class LeaderServiceExtensions
     /// <param name="role">The name of the role: 1 to 512 bytes of UTF-8 without control characters and '/'.</param>
     /// <param name="configure">Configures how this process campaigns.</param>
     /// <exception cref="ArgumentException">The role name or an option is invalid.</exception>
+    /// <exception cref="InvalidOperationException">Another type of service was added for this role.</exception>
     public static IServiceCollection AddLeaderService<TService>(
         this IServiceCollection services, string role, Action<LeaderServiceOptions>? configure = null)
         where TService : class, ILeaderService
@@ -36,6 +37,7 @@ public static class LeaderServiceExtensions
         var options = new LeaderServiceOptions();
         configure?.Invoke(options);
         Check(role, options);
+        Reserve(services, new RoleService(role, typeof(TService)));
 
         // Not a LeaderClient of its own: that of ActorsClient uses a clock that also runs while the machine sleeps.
         return services.AddSingleton<IHostedService>(provider => new LeaderServiceHost<TService>(
@@ -50,6 +52,23 @@ public static class LeaderServiceExtensions
         });
     }
 
+    /// <summary>Each registration is a candidate of its own, so only one of two services would run.</summary>
+    private static void Reserve(IServiceCollection services, RoleService added)
+    {
+        var rival = services
+            .Where(service => service.ServiceType == typeof(RoleService))
+            .Select(service => (RoleService)service.ImplementationInstance!)
+            .FirstOrDefault(other => other.Role == added.Role && other.Service != added.Service);
+        if (rival is not null)
+        {
+            throw new InvalidOperationException(
+                $"The leader services {rival.Service.Name} and {added.Service.Name} both have the role '{added.Role}', so only one of them "
+                + "would run. Give each a role of its own. To run both in one process, start them from one leader service.");
+        }
+
+        services.AddSingleton(added);
+    }
+
     private static void Check(string role, LeaderServiceOptions options)
     {
         var refusal = LeaderRules.ValidateRole(role) ?? LeaderRules.Validate(options.Campaign.For(options.Candidate)) ?? options.Campaign.Validate();
@@ -59,4 +78,6 @@ public static class LeaderServiceExtensions
             throw new ArgumentException($"The pause of the leader service for role '{role}' is {options.Pause}. Use 0 to 1 h.");
         }
     }
+
+    private sealed record RoleService(string Role, Type Service);
 }
