@@ -22,7 +22,7 @@ internal sealed class LockAcquirer<THandle>(
         var wait = Timeouts.Wait(timeout, nameof(timeout));
         return cancellationToken.IsCancellationRequested
             ? ValueTask.FromCanceled<THandle?>(cancellationToken)
-            : new(TryAcquireAsync(wait, cancellationToken));
+            : new(WrapAsync(attempt(wait, cancellationToken)));
     }
 
     internal ValueTask<THandle> AcquireAsync(TimeSpan? timeout, CancellationToken cancellationToken)
@@ -30,14 +30,15 @@ internal sealed class LockAcquirer<THandle>(
         var wait = Timeouts.Wait(timeout ?? Timeout.InfiniteTimeSpan, nameof(timeout));
         return cancellationToken.IsCancellationRequested
             ? ValueTask.FromCanceled<THandle>(cancellationToken)
-            : new(AcquireOrThrowAsync(wait, cancellationToken));
+            : new(WrapOrThrowAsync(attempt(wait, cancellationToken), wait));
     }
 
-    private async Task<THandle?> TryAcquireAsync(TimeSpan wait, CancellationToken cancellationToken)
-        => await LockExceptions.TranslateAsync(name, attempt(wait, cancellationToken)).ConfigureAwait(false) is { } held ? wrap(held) : null;
+    // The attempt begins outside of an async method, so that the lock is reentrant for the user's method in a LockScope.
+    private async Task<THandle?> WrapAsync(Task<LockHandle?> acquiring)
+        => await LockExceptions.TranslateAsync(name, acquiring).ConfigureAwait(false) is { } held ? wrap(held) : null;
 
-    private async Task<THandle> AcquireOrThrowAsync(TimeSpan wait, CancellationToken cancellationToken)
-        => await TryAcquireAsync(wait, cancellationToken).ConfigureAwait(false)
+    private async Task<THandle> WrapOrThrowAsync(Task<LockHandle?> acquiring, TimeSpan wait)
+        => await WrapAsync(acquiring).ConfigureAwait(false)
             ?? throw LockTimeouts.Create($"The lock '{name}' was not available within {wait.TotalSeconds} s.");
 }
 

@@ -15,6 +15,7 @@ internal sealed class HeldLock : IAsyncDisposable
     private readonly LeaseKeeper? _keeper;
     private readonly TimeSpan _ttl;
     private readonly Lock _lock = new();
+    private List<ScopedCall>? _calls;
     private int _handles = 1;
     private long _fencingToken;
 
@@ -56,12 +57,21 @@ internal sealed class HeldLock : IAsyncDisposable
 
     internal string? Reason => _signals.Reason;
 
-    /// <summary>Adds another handle for the same lease; false if it is released or lost.</summary>
-    internal bool TryShare()
+    /// <summary>Notes the call of the first handle, before a scope offers the lease to others.</summary>
+    internal void BeginSharing(ScopedCall call)
+    {
+        call.AddUse();
+        lock (_lock) _calls = [call];
+    }
+
+    /// <summary>Adds another handle for the same lease; false if it is released or lost, or another task has the newest handle.</summary>
+    internal bool TryShare(ScopedCall call)
     {
         lock (_lock)
         {
-            if (_handles == 0 || Lost.IsCancellationRequested) return false;
+            if (_calls is not [.., { SurroundsCaller: true }] || Lost.IsCancellationRequested) return false;
+            call.AddUse();
+            _calls.Add(call);
             _handles++;
             return true;
         }
@@ -82,11 +92,14 @@ internal sealed class HeldLock : IAsyncDisposable
         }
     }
 
-    /// <summary>Disposes of one handle. The last one releases the lease.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => DisposeHandleAsync(call: null);
+
+    /// <summary>Disposes of one handle, which this call has returned. The last one releases the lease.</summary>
+    internal async ValueTask DisposeHandleAsync(ScopedCall? call)
     {
         lock (_lock)
         {
+            if (call is not null && _calls?.Remove(call) is true) call.EndUse();
             if (--_handles > 0) return;
         }
 

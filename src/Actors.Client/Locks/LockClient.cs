@@ -45,7 +45,7 @@ public sealed class LockClient
         CheckWait(wait);
         return cancellationToken.IsCancellationRequested
             ? Task.FromCanceled<LockHandle?>(cancellationToken)
-            : TryAsync(name, request ?? LockRequest.Default, LockScope.Current, wait, cancellationToken);
+            : ScopedCall.RunAsync(call => TryAsync(name, request ?? LockRequest.Default, call, wait, cancellationToken));
     }
 
     /// <summary>Like <see cref="TryAcquireAsync"/>, but throws if the lock does not become available in time.</summary>
@@ -77,7 +77,7 @@ public sealed class LockClient
         if (sorted.IsEmpty) throw new ArgumentException("The list of lock names is empty. Name at least one lock.", nameof(names));
         return cancellationToken.IsCancellationRequested
             ? Task.FromCanceled<LockSetHandle?>(cancellationToken)
-            : TryAllAsync(sorted, request ?? LockRequest.Default, wait, cancellationToken);
+            : ScopedCall.RunAsync(call => TryAllAsync(sorted, request ?? LockRequest.Default, call, wait, cancellationToken));
     }
 
     /// <summary>Like <see cref="TryAcquireAllAsync"/>, but throws if the locks do not become available in time.</summary>
@@ -199,18 +199,17 @@ public sealed class LockClient
                 $"The {what} not available within {wait.TotalSeconds} s. Wait longer, or use DescribeAsync to see the holder.");
 
     private async Task<LockSetHandle?> TryAllAsync(
-        ImmutableArray<string> names, LockRequest request, TimeSpan wait, CancellationToken cancellationToken)
+        ImmutableArray<string> names, LockRequest request, ScopedCall? call, TimeSpan wait, CancellationToken cancellationToken)
     {
         // Deadlocks are detected between scopes, so locks that are acquired together need one.
         using var own = LockScope.Current is null ? LockScope.Begin() : null;
-        var scope = LockScope.Current;
         var started = _time.GetTimestamp();
         var handles = ImmutableArray.CreateBuilder<LockHandle>(names.Length);
         try
         {
             foreach (var name in names)
             {
-                var handle = await TryAsync(name, request, scope, Left(wait, started), cancellationToken).ConfigureAwait(false);
+                var handle = await TryAsync(name, request, call, Left(wait, started), cancellationToken).ConfigureAwait(false);
                 if (handle is null) return null;
                 handles.Add(handle);
             }
@@ -225,9 +224,11 @@ public sealed class LockClient
     }
 
     private async Task<LockHandle?> TryAsync(
-        string name, LockRequest request, LockScope? scope, TimeSpan wait, CancellationToken cancellationToken)
+        string name, LockRequest request, ScopedCall? call, TimeSpan wait, CancellationToken cancellationToken)
     {
-        if (request.Mode == LockMode.Exclusive && scope?.Share(this, name) is { } shared) return new LockHandle(shared);
+        var scope = LockScope.Current;
+        if (request.Mode != LockMode.Exclusive) call = null;
+        if (call is not null && scope?.Share(this, name, call) is { } shared) return new LockHandle(shared, call);
         var started = _time.GetTimestamp();
         for (var sessions = 1; ; sessions++)
         {
@@ -239,8 +240,8 @@ public sealed class LockClient
                     : await TryPrivateAsync(name, request.Command(scope), left, cancellationToken).ConfigureAwait(false);
                 if (held is not null)
                 {
-                    if (request.Mode == LockMode.Exclusive) scope?.Keep(this, held);
-                    return new LockHandle(held);
+                    if (call is not null) scope?.Keep(this, held, call);
+                    return new LockHandle(held, call);
                 }
             }
             catch (ActorsException refused) when (refused.Code == ActorsErrorCode.SessionEnded && sessions < SessionsMax)

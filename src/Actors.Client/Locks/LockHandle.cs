@@ -13,12 +13,13 @@ namespace Actors.Locks;
 public sealed class LockHandle : IAsyncDisposable
 {
     private readonly HeldLock _held;
+    private readonly ScopedCall? _call;
     private int _disposed;
 
-    internal LockHandle(HeldLock held) => _held = held;
+    internal LockHandle(HeldLock held, ScopedCall? call) => (_held, _call) = (held, call);
 
     // A finalizer must not block, so the release runs in the background.
-    ~LockHandle() => _ = Task.Run(async () => await _held.DisposeAsync().ConfigureAwait(false));
+    ~LockHandle() => _ = Task.Run(async () => await _held.DisposeHandleAsync(_call).ConfigureAwait(false));
 
     /// <summary>The name of the lock.</summary>
     public string Name => _held.Name;
@@ -85,7 +86,7 @@ public sealed class LockHandle : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
         GC.SuppressFinalize(this);
-        await _held.DisposeAsync().ConfigureAwait(false);
+        await _held.DisposeHandleAsync(_call).ConfigureAwait(false);
     }
 
     private async Task<bool> UpgradeOnceAsync(TimeSpan wait, CancellationToken cancellationToken)

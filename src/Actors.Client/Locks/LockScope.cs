@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace Actors.Locks;
 
 /// <summary>
-/// An owner scope: a task and everything that it calls. Deadlocks are detected between scopes. Inside a scope, its exclusive locks are
-/// reentrant: the handles share one lease and one fencing token, and the last handle releases it. Without a scope, locks are not reentrant.
+/// An owner scope: a task and everything that it calls. Deadlocks are detected between scopes. Inside a scope, an exclusive lock is
+/// reentrant for the method that has acquired it, and for what that calls: the handles share one lease and one fencing token, and the last
+/// handle releases it. Other tasks of the scope do not get it. Without a scope, locks are not reentrant.
 /// </summary>
 public sealed class LockScope : IDisposable
 {
@@ -45,8 +46,12 @@ public sealed class LockScope : IDisposable
         if (Ambient.Value == this) Ambient.Value = _outer;
     }
 
-    internal HeldLock? Share(LockClient locks, string name)
-        => _held.TryGetValue((locks, name), out var held) && held.Mode == LockMode.Exclusive && held.TryShare() ? held : null;
+    internal HeldLock? Share(LockClient locks, string name, ScopedCall call)
+        => _held.TryGetValue((locks, name), out var held) && held.Mode == LockMode.Exclusive && held.TryShare(call) ? held : null;
 
-    internal void Keep(LockClient locks, HeldLock held) => _held[(locks, held.Name)] = held;
+    internal void Keep(LockClient locks, HeldLock held, ScopedCall call)
+    {
+        held.BeginSharing(call);
+        _held[(locks, held.Name)] = held;
+    }
 }

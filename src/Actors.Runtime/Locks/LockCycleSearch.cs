@@ -110,9 +110,12 @@ internal sealed record LockCycle(ImmutableArray<LockCycleStep> Steps)
         var cycle = string.Join("; ", Steps.Select(step => string.Create(
             CultureInfo.InvariantCulture,
             $"'{step.Waiter.Scope}' ({step.Waiter.Owner}) waits for lock '{step.Lock}' behind '{step.Blocker.Scope}' ({step.Blocker.Owner})")));
-        return new Refusal(
-                ActorsErrorCode.Deadlock,
-                $"Deadlock: {cycle}. This request was chosen as the victim. Release the locks of its scope and try again. Acquire locks in the same order everywhere to avoid deadlocks.")
+        var advice = Steps.Length == 1
+            ? "The scope waits for itself. Give each parallel task a scope of its own. To enter a lock again, acquire it exclusively "
+                + "in a method that calls the others, and not in one that returns the handle."
+            : "This request was chosen as the victim. Release the locks of its scope and try again. "
+                + "Acquire locks in the same order everywhere to avoid deadlocks.";
+        return new Refusal(ActorsErrorCode.Deadlock, $"Deadlock: {cycle}. {advice}")
             .With("cycle", cycle)
             .With("victim", Victim.Waiter.Scope!);
     }

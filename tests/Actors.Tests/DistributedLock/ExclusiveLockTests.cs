@@ -21,6 +21,18 @@ public sealed class ExclusiveLockTests(DistributedLockNode node) : ExclusionSpec
     }
 
     [Fact]
+    public async Task A_lock_is_reentrant_in_a_scope()
+    {
+        var one = Create(DistributedLockNode.Name());
+        using var scope = LockScope.Begin();
+        await using var outer = await one.AcquireAsync(Soon, Cancel);
+        await using var inner = await one.TryAcquireAsync(TimeSpan.Zero, Cancel);
+        using var innermost = one.TryAcquire(TimeSpan.Zero, Cancel);
+        Assert.NotNull(inner);
+        Assert.NotNull(innermost);
+    }
+
+    [Fact]
     public async Task Two_scopes_that_wait_for_each_other_are_told_of_their_deadlock_as_the_library_tells_it()
     {
         var (a, b) = (Create(DistributedLockNode.Name()), Create(DistributedLockNode.Name()));
