@@ -156,6 +156,7 @@ internal sealed class PostgresSlotHost(
         next = next with { Version = seen.Layout.Version + 1 };
         var seals = seen.Layout.Version == 0;
         List<NpgsqlBatchCommand> commands = [.. PinnedSource.BeginChange(seen, altersTables: seals)];
+        commands.AddRange(seen.Layout.Held.Except(next.Held).WithoutLocks.Runs().Select(FenceFunction.TouchRoles));
         commands.AddRange(seen.Layout.Held.Except(next.Held).Locks.Runs().Select(DeleteLocks));
         commands.Add(Sql.Command(CommitGate.Close));
         commands.Add(ServerGuard.Command(seen.Pin));

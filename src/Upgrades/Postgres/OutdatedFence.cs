@@ -3,13 +3,15 @@ using Npgsql;
 
 namespace Actors.Upgrades;
 
-/// <summary>Replaces a <c>check_fence</c> of an earlier release, which accepts the leases of ended sessions.</summary>
+/// <summary>Replaces a <c>check_fence</c> of an earlier release, which knows no terms, and lets a frozen holder block others.</summary>
 internal static class OutdatedFence
 {
-    private const string Consequence = "check_fence can accept the leases of ended sessions";
+    private const string Consequence =
+        "check_fence refuses terms, lets a frozen holder block its successor, and can accept the leases of ended sessions";
 
     private const string IsOutdated =
-        "select strpos(prosrc, 'endedAt') = 0 from pg_proc where oid = to_regprocedure('actors.check_fence(text, bigint)')";
+        $"select strpos(prosrc, '{FenceFunction.IdleLimit}') = 0 from pg_proc "
+        + "where oid = to_regprocedure('actors.check_fence(text, bigint)')";
 
     internal static async Task ReplaceAsync(NpgsqlConnection connection, RecoveryWrites writes, CancellationToken cancellationToken)
     {

@@ -75,14 +75,45 @@ public sealed class MovedFenceTests(SharedPostgres postgres)
         Assert.Null(await CheckAsync(store, 0, name));
     }
 
-    private static async Task GrantAsync(GrowingStore store, string name) => Assert.Equal(
+    [Fact]
+    public async Task A_role_does_not_move_under_an_open_fence_and_only_its_owner_confirms_a_term()
+    {
+        await using var store = await GrowingStore.CreateAsync(postgres);
+        var name = GrowingStore.MovedFirst("role").First();
+        await GrantAsync(store, name, "role");
+        await store.PlanAsync(PlanAction.Add, 1);
+
+        await using var user = new NpgsqlConnection(store.Addresses[0] + ";Pooling=false");
+        await user.OpenAsync(Cancel);
+        await using var fence = new NpgsqlCommand($"select actors.check_fence('{name}', 1)", user);
+        await store.StepUntilAsync((view, _) => view[store.Ids[0]].Layout.Move is { Stage: MoveStage.Paused });
+        await using (await user.BeginTransactionAsync(Cancel))
+        {
+            await fence.ExecuteNonQueryAsync(Cancel);
+            await Assert.ThrowsAsync<GrowthRefusedException>(() => store.StepUntilAsync((view, _) => !IsAtHome(view)));
+        }
+
+        Assert.Equal("AC002", (await CheckAsync(store, 1, name))?.SqlState);
+        await using var older = await user.BeginTransactionAsync(IsolationLevel.RepeatableRead, Cancel);
+        await using (var snapshot = new NpgsqlCommand("select 1", user)) await snapshot.ExecuteNonQueryAsync(Cancel);
+        await store.StepUntilAsync((view, _) => view[store.Ids[1]].Layout.Holds(RecordKey.Create("role", name)));
+
+        var failure = await Assert.ThrowsAsync<PostgresException>(() => fence.ExecuteNonQueryAsync(Cancel));
+        Assert.Equal(PostgresErrorCodes.SerializationFailure, failure.SqlState);
+        Assert.Equal("AC002", (await CheckAsync(store, 0, name))?.SqlState);
+        Assert.Null(await CheckAsync(store, 1, name));
+
+        bool IsAtHome(StoreView view) => view[store.Ids[0]].Layout.Holds(RecordKey.Create("role", name));
+    }
+
+    private static async Task GrantAsync(GrowingStore store, string name, string kind = "lock") => Assert.Equal(
         WriteResult.Committed,
         await store.Silo.Store.CommitAsync(new RecordWrite
         {
-            Key = RecordKey.Create("lock", name),
+            Key = RecordKey.Create(kind, name),
             Action = WriteAction.Insert,
             ExpectedVersion = 0,
-            State = """{"holders":[{"token":1}],"lastToken":1}""",
+            State = kind == "lock" ? """{"holders":[{"token":1}],"lastToken":1}""" : """{"leaders":[{"lease":{"token":1}}]}""",
         }));
 
     private static async Task<PostgresException?> CheckAsync(GrowingStore store, int database, string name, long token = 1)
