@@ -126,4 +126,10 @@ internal sealed record ObserveRole
     /// <summary>How long to wait for another version. 0 to 5 s; longer values count as 5 s.</summary>
     [Id(1)]
     public TimeSpan Wait { get; init; }
+
+    /// <summary>
+    /// The <see cref="Campaign.Instance"/> of a waiting candidate. The call returns at once if the queue lacks it, as after a failover.
+    /// </summary>
+    [Id(2)]
+    public string? Instance { get; init; }
 }

@@ -39,7 +39,7 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
                 var (handle, following) = await StandAsync(role, campaign, options, cancellationToken).ConfigureAwait(false);
                 if (handle is not null) return handle;
                 if (following is null) continue;
-                await ObserveOnceAsync(role, following.Version, slice, cancellationToken).ConfigureAwait(false);
+                await ObserveOnceAsync(role, following.Version, slice, cancellationToken, campaign.Instance).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -262,10 +262,12 @@ public sealed class LeaderClient(GrainCalls calls, TimeProvider time)
     private Task<LeaderReply.Left> LeaveAsync(string role, Campaign campaign, CancellationToken cancellationToken)
         => ResignAsync(role, new Resign { Candidate = campaign.Candidate, Instance = campaign.Instance }, cancellationToken);
 
-    private Task<LeaderDescription> ObserveOnceAsync(string role, long seenVersion, TimeSpan wait, CancellationToken cancellationToken)
+    private Task<LeaderDescription> ObserveOnceAsync(
+        string role, long seenVersion, TimeSpan wait, CancellationToken cancellationToken, string? instance = null)
     {
         var grain = Grain(role);
-        var request = new ObserveRole { SeenVersion = seenVersion, Wait = wait > TimeSpan.Zero ? wait : TimeSpan.Zero };
+        if (wait < TimeSpan.Zero) wait = TimeSpan.Zero;
+        var request = new ObserveRole { SeenVersion = seenVersion, Wait = wait, Instance = instance };
         return calls.ReadAsync(attempt => grain.ObserveAsync(request, attempt), cancellationToken, request.Wait);
     }
 

@@ -2,6 +2,7 @@ using Actors.Cluster;
 using Actors.Memory;
 using Actors.Pausing;
 using Actors.Placement;
+using Actors.Records;
 using Actors.Storage;
 using Actors.Sweeping;
 using Microsoft.Extensions.DependencyInjection;
@@ -33,6 +34,7 @@ internal static class KernelServices
         silo.Services.AddNearPlacement();
         silo.Services.AddSweeping();
         silo.Services.AddCluster();
+        silo.Services.AddCommitWitness();
         silo.Services.AddLifecycle();
         silo.Services.AddStartChecks();
         silo.Services.AddMemoryGuard();
@@ -55,6 +57,12 @@ internal static class KernelServices
         services.AddGrainService<DatabaseProbe>().AddSingleton<LossCheck>();
         services.AddSingleton<StoreResumer>().AddSingleton<ClusterSetup>();
         services.AddSingleton<VolumeCheck>().AddHostedService(provider => provider.GetRequiredService<VolumeCheck>());
+    }
+
+    private static void AddCommitWitness(this IServiceCollection services)
+    {
+        services.AddSingleton<CommitWitness>().AddGrainService<CommitWitnessService>();
+        services.AddSingleton<CommitAnnouncer>().AddHostedService(provider => provider.GetRequiredService<CommitAnnouncer>());
     }
 
     private static void AddLifecycle(this IServiceCollection services)

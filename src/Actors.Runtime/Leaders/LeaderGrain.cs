@@ -54,7 +54,8 @@ internal sealed partial class LeaderGrain(IOptions<LeaderOptions> options, ILogg
         var seen = await DescribeAsync(cancellationToken);
         if (request.SeenVersion != seen.Version || request.Wait <= TimeSpan.Zero) return seen;
         var wait = request.Wait < ObserveRole.WaitMax ? request.Wait : ObserveRole.WaitMax;
-        await WaitAsync(changed, wait, cancellationToken);
+        var mayWait = request.Instance is null || _queue.Candidates.Exists(candidate => candidate.Instance == request.Instance);
+        if (mayWait) await WaitAsync(changed, wait, cancellationToken);
         return await Cell.ExecuteAsync((image, now) => Decide.Keep<LeaderState, LeaderDescription>(Describe(image, now)));
     }
 
@@ -70,6 +71,8 @@ internal sealed partial class LeaderGrain(IOptions<LeaderOptions> options, ILogg
         if (Cell.Image.State is not { Leaders: { IsEmpty: false } leaders }) return null;
         return leaders.Min(seat => LeaseMachine.Remaining(seat.Lease, now));
     }
+
+    protected override TimeSpan WitnessedTtl(LeaderState state) => LeaseMachine.LongestTtl(state.Leaders.Select(seat => seat.Lease));
 
     protected override Task SettleAsync() => ExecuteAsync((image, now) => LeaderMachine.Expire(image, _queue, now, _options));
 

@@ -26,7 +26,7 @@ internal sealed record LeaderState
     /// <summary>The record's version at the last change that observers can see. Heartbeats do not change it.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>The leaders, in the order of their terms.</summary>
+    /// <summary>The leaders, in the order of their terms. <c>actors.check_fence</c> reads the terms from here.</summary>
     public ImmutableArray<LeaderSeat> Leaders { get; init; } = [];
 
     /// <summary>Since when seats that had a leader are vacant, the longest first.</summary>
@@ -117,8 +117,8 @@ internal sealed record YieldRequest
     public DateTimeOffset? Until { get; init; }
 
     /// <summary>
-    /// The activation's monotonic time when the leader was notified. It is not stored: after a restart the grace period starts again, so
-    /// it can only get longer.
+    /// The activation's monotonic time when the leader was notified. It is not stored: after a restart the grace period counts from a
+    /// later moment, so it can only get longer.
     /// </summary>
     [JsonIgnore]
     public TimeSpan ToldAt { get; init; }

@@ -31,6 +31,9 @@ internal sealed class RecordCell<TState>(
     /// <summary>The newest applied state and its version. It may not be durable yet, so replies must pass the gate.</summary>
     public RecordImage<TState> Image => _commits.Newest;
 
+    /// <inheritdoc cref="RecordCommits{TState}.Committed"/>
+    public RecordImage<TState> Committed => _commits.Committed;
+
     /// <summary>When the row that this activation read was written, by the database's clock; null if there was none.</summary>
     public DateTimeOffset? LoadedUpdatedAt { get; private set; }
 
@@ -58,6 +61,9 @@ internal sealed class RecordCell<TState>(
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;
     }
+
+    /// <inheritdoc cref="RecordClock.Backdate"/>
+    public void Backdate(long timestamp, TimeSpan max) => _commits.Clock.Backdate(timestamp, max);
 
     /// <summary>Applies a command to the newest state at once, and replies when everything that the reply depends on is durable.</summary>
     /// <param name="decide">A pure function. It runs again on another image if an earlier command is dropped.</param>

@@ -31,6 +31,17 @@ internal sealed class RecordClock(TimeProvider time)
     /// <param name="lag">How long the read has taken.</param>
     internal void Start(DateTimeOffset utc, long timestamp, TimeSpan lag) => (_startUtc, _startTimestamp, _lag) = (utc, timestamp, lag);
 
+    /// <summary>Makes it seem that the record was read earlier. Call this before the first decision.</summary>
+    /// <param name="timestamp">A moment after the commit of the version that was read.</param>
+    /// <param name="max">How much earlier at most.</param>
+    internal void Backdate(long timestamp, TimeSpan max)
+    {
+        var earliest = _startTimestamp - (long)(max.TotalSeconds * time.TimestampFrequency);
+        var start = Math.Clamp(timestamp, earliest, _startTimestamp);
+        _startUtc -= time.GetElapsedTime(start, _startTimestamp);
+        _startTimestamp = start;
+    }
+
     /// <summary>
     /// Moves the estimate by the least amount that agrees with a later reading of the database's clock. That clock can be set, and does
     /// not run at the rate of monotonic time.

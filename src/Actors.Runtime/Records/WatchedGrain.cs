@@ -1,4 +1,5 @@
 using Actors.Storage;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Records;
@@ -17,6 +18,7 @@ internal abstract partial class WatchedGrain<TState>(RecordType<TState> type) : 
     private IGrainTimer _timer = null!;
     private TimeSpan? _alarm;
     private bool _isKeptAwake;
+    private CommitNotice _announced;
 
     /// <summary>Completes at the next change. Get it before reading the record, so that no change is missed in between.</summary>
     protected Task Changed => _changed.Task;
@@ -24,9 +26,12 @@ internal abstract partial class WatchedGrain<TState>(RecordType<TState> type) : 
     /// <summary>Whether callers wait in a queue that only this activation has.</summary>
     protected virtual bool HasWaiters => false;
 
+    private CommitAnnouncer Announcer => field ??= ServiceProvider.GetRequiredService<CommitAnnouncer>();
+
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         await base.OnActivateAsync(cancellationToken);
+        ContinueLeases();
         _timer = this.RegisterGrainTimer(LookAsync, new GrainTimerCreationOptions(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan) { Interleave = true });
         Arm();
     }
@@ -34,12 +39,16 @@ internal abstract partial class WatchedGrain<TState>(RecordType<TState> type) : 
     /// <summary>Returns the time until something changes without a command; null if nothing does.</summary>
     protected abstract TimeSpan? NextDue(Moment now);
 
+    /// <summary>Returns the longest TTL of the leases that should not start again after a failover; zero if there are none.</summary>
+    protected virtual TimeSpan WitnessedTtl(TState state) => TimeSpan.Zero;
+
     /// <summary>Makes the changes that are due.</summary>
     protected abstract Task SettleAsync();
 
     /// <summary>Sets the timer for the next change that is due. Call this whenever the record may have changed.</summary>
     protected void Arm()
     {
+        AnnounceCommit();
         var now = Cell.Now;
         var due = NextDue(now);
         KeepAwakeFor(due);
@@ -82,6 +91,31 @@ internal abstract partial class WatchedGrain<TState>(RecordType<TState> type) : 
     {
         await Cell.FenceAsync(make);
         await Cell.ConfirmAsync();
+    }
+
+    private CommitNotice LastCommit()
+    {
+        var (state, version, epoch) = Cell.Committed;
+        return new CommitNotice(this.GetGrainId(), epoch, version, state is null ? TimeSpan.Zero : WitnessedTtl(state));
+    }
+
+    /// <summary>Counts the leases from when this silo heard of the commit that was read. See ../Leases/README.md.</summary>
+    private void ContinueLeases()
+    {
+        _announced = LastCommit();
+        if (_announced.Ttl <= TimeSpan.Zero) return;
+
+        // At most by the TTL. In the 5 % that remain, all waiters can return, so that the fastest does not overtake a better one.
+        var witness = ServiceProvider.GetRequiredService<CommitWitness>();
+        if (witness.FindHeardAt(_announced) is { } heardAt) Cell.Backdate(heardAt, _announced.Ttl);
+    }
+
+    private void AnnounceCommit()
+    {
+        if (Cell.Committed.Version == _announced.Version) return;
+        var hadLeases = _announced.Ttl > TimeSpan.Zero;
+        _announced = LastCommit();
+        if (hadLeases || _announced.Ttl > TimeSpan.Zero) Announcer.Announce(_announced);
     }
 
     /// <summary>Keeps the activation exactly while a lease or a waiter needs it.</summary>

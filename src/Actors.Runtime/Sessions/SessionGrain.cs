@@ -104,6 +104,8 @@ internal sealed partial class SessionGrain(
 
     protected override TimeSpan? NextDue(Moment now) => Cell.Image.State is { EndedAt: null } state ? LeaseMachine.Remaining(state.Lease, now) : null;
 
+    protected override TimeSpan WitnessedTtl(SessionState state) => state.EndedAt is null ? state.Lease.Ttl : TimeSpan.Zero;
+
     protected override Task SettleAsync() => ExecuteAsync((image, now) => SessionMachine.Expire(image, _options, now));
 
     private async Task<SessionReply> PollAsync(

@@ -55,6 +55,23 @@ public sealed class LeaderGrainTests
     }
 
     [Fact]
+    public async Task A_candidate_that_a_new_activation_does_not_know_need_not_wait_to_campaign_again()
+    {
+        await using var node = await ActorsTestHost.StartAsync(silo: StopClock);
+        var role = node.Grains.GetRecordGrain<ILeaderGrain>("role", "r");
+        await role.CampaignAsync(For("a"), Cancel);
+        var seen = await role.DescribeAsync(Cancel);
+        var request = new ObserveRole { SeenVersion = seen.Version, Wait = ObserveRole.WaitMax, Instance = "1" };
+        await role.ObserveAsync(request, Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        await role.CampaignAsync(For("b") with { Instance = "1" }, Cancel);
+        var waiting = role.ObserveAsync(request, Cancel);
+        await role.DescribeAsync(Cancel);
+        await role.ResignAsync(new Resign { Candidate = "a" }, Cancel);
+        Assert.Equal("b", (await waiting.WaitAsync(Eventually.DefaultTimeout, Cancel)).Leader);
+    }
+
+    [Fact]
     public async Task An_activation_that_another_writer_has_overtaken_lets_its_observers_go()
     {
         await using var database = new MemoryDatabase(TimeProvider.System);

@@ -1,3 +1,4 @@
+using Actors.Leases;
 using Actors.Records;
 using Actors.Security;
 using Actors.Storage;
@@ -48,6 +49,8 @@ internal sealed partial class PartitionGrain(IOptions<PartitionOptions> options,
         => ExecuteAsync((image, now) => PartitionMachine.Wake(image, now, _options));
 
     protected override TimeSpan? NextDue(Moment now) => PartitionMachine.Next(Cell.Image.State, now, _options);
+
+    protected override TimeSpan WitnessedTtl(PartitionState state) => LeaseMachine.LongestTtl(state.Members.Select(member => member.Lease));
 
     protected override Task SettleAsync() => ExecuteAsync((image, now) => PartitionMachine.Settle(image, now, _options));
 
