@@ -26,6 +26,7 @@ internal static class OrleansLogLevels
         ("Actors.Schedules.ScheduleBuildService", LogLevel.Warning),
         ("Actors.Erasure.RunningMethodService", LogLevel.Warning),
         ("Actors.Hosting.SiloDrainService", LogLevel.Warning),
+        ("Actors.Records.CommitWitnessService", LogLevel.Warning),
 
         // Twice a second while a client waits for its silos. SiloRetryFilter logs it once, with the name of the cluster.
         ("Orleans.Messaging.GatewayManager", LogLevel.Error),
