@@ -127,11 +127,17 @@ internal sealed class SagaDriver(
         if (_budgeted is { } budgeted) await budgeted.Task;
     }
 
-    /// <summary>Continues or moves a saga that the stop of this silo has handed over, because a caller now waits for it.</summary>
+    /// <summary>
+    /// Continues a saga whose process was declared dead, because a caller now waits for it. It also continues or moves one that the stop of
+    /// this silo has handed over.
+    /// </summary>
     internal async Task WakeForCallerAsync()
     {
-        if (Drain is not { HasBegun: true } || committer.Now.IsPaused) return;
-        if (committer.Saga is not { Rules.WaitsInQueue: false } saga || saga.Phase() != SagaPhase.HandedOver) return;
+        if (committer.Now.IsPaused || committer.Saga is not { Rules.WaitsInQueue: false } saga) return;
+
+        // The caller does not wait for the saga's turn. If the write fails, the activation ends, and a sweeper tries again.
+        if (_run.IsCompleted && saga.Phase().HasDriver() && host.HasEnded(saga.Driver!)) WakeAsync().Ignore();
+        if (Drain is not { HasBegun: true } || saga.Phase() != SagaPhase.HandedOver) return;
         await _run;
         await WakeAsync();
     }
