@@ -42,6 +42,9 @@ public sealed class ActorsClientOptions
 
     /// <summary>A batch starts no item after three call timeouts. Default: 30 s, so that it ends before proxies give up.</summary>
     internal TimeSpan BatchTimeLimit => _callTimeout * 3 ?? TimeSpan.FromSeconds(30);
+
+    /// <summary>The longest time between two attempts of a request. A batch can offer an item at its start, and send it last.</summary>
+    internal TimeSpan RepeatTime => BatchTimeLimit + CallTimeout;
 }
 
 internal sealed class ActorsClientOptionsValidator : IValidateOptions<ActorsClientOptions>

@@ -21,6 +21,13 @@ public sealed class EntityAttribute(string type) : TargetAttribute(KindOf(type))
     public bool Sliding { get; init; }
 
     /// <summary>
+    /// How long, in seconds, a repeat of a request id gets the stored reply. A later one is executed again, so choose a time longer than
+    /// that in which your callers repeat an id. Receipts of sagas' calls, sends, outboxes, subscriptions and schedules have their own
+    /// times. 1,800 to 31,536,000 (a year). Default: 0, the setting <c>Actors:Entities:RequestRetention</c> applies, which is 24 h.
+    /// </summary>
+    public double RequestRetentionSeconds { get; init; }
+
+    /// <summary>
     /// Whether all tenants use the same entities. Default: false, an entity belongs to the tenant that has created it, and other tenants
     /// are refused.
     /// </summary>

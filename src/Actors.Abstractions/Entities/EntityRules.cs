@@ -16,6 +16,9 @@ internal static class EntityRules
     /// <summary>The shortest time that a receipt is kept.</summary>
     public static readonly TimeSpan RetentionMin = TimeSpan.FromMinutes(1);
 
+    /// <summary>The shortest retention that a type can declare. It outlasts the repeats of any client, whatever its settings.</summary>
+    internal static readonly TimeSpan TypeRetentionMin = TimeSpan.FromMinutes(30);
+
     /// <summary>The longest time that a receipt is kept.</summary>
     public static readonly TimeSpan RetentionMax = TimeSpan.FromDays(365);
 

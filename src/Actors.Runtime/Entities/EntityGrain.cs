@@ -167,7 +167,8 @@ internal sealed class EntityGrain(
     }
 
     private CommandInbox InboxOf(EntityType type)
-        => _inbox ??= new CommandInbox(Key, Cell, type, RecordType, targets, options.Value.RequestRetention, Time, logger);
+        => _inbox ??= new CommandInbox(
+            Key, Cell, type, RecordType, targets, type.RequestRetention ?? options.Value.RequestRetention, Time, logger);
 
     // What was due already when it was written waits for a sweep, so that a handler which always sets such a timer cannot spin.
     private void SetAlarm()

@@ -7,8 +7,8 @@ namespace Actors.Entities;
 internal sealed class EntityOptions
 {
     /// <summary>
-    /// How long the receipt of a request is kept, unless the request sets its own retention. A repeat within that time gets the stored
-    /// reply; a later one is executed again. A longer retention takes more space. 1 min to 365 days. Default: 24 h.
+    /// How long the receipt of a request is kept, unless the request or its entity type has its own retention. A repeat within that time
+    /// gets the stored reply; a later one is executed again. A longer retention takes more space. 1 min to 365 days. Default: 24 h.
     /// </summary>
     public TimeSpan RequestRetention { get; set; } = TimeSpan.FromHours(24);
 
@@ -35,12 +35,21 @@ internal sealed class EntityTypeOptions
 }
 
 /// <summary>Validates the options and the registered classes together, so that all errors are reported at once.</summary>
-internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> registrations) : IValidateOptions<EntityOptions>
+internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> registrations, IOptions<ActorsClientOptions> client)
+    : IValidateOptions<EntityOptions>
 {
     public ValidateOptionsResult Validate(string? name, EntityOptions options)
     {
         var check = new SettingsCheck("Actors:Entities")
             .Range(nameof(options.RequestRetention), options.RequestRetention, EntityRules.RetentionMin, EntityRules.RetentionMax);
+        if (options.RequestRetention >= EntityRules.RetentionMin && options.RequestRetention < EntityRules.TypeRetentionMin)
+        {
+            var repeats = client.Value.RepeatTime;
+            var allowed = $"A command could take effect twice, because the client repeats it for up to {repeats:c}. "
+                + "Use at least that, or lower Actors:Client:CallTimeout.";
+            check.Require(nameof(options.RequestRetention), options.RequestRetention, options.RequestRetention >= repeats, allowed);
+        }
+
         foreach (var (type, own) in options.Types)
         {
             if (own.Ttl is { } ttl) check.Range($"{nameof(options.Types)}:{type}:{nameof(own.Ttl)}", ttl, EntityRules.TtlMin, EntityRules.TtlMax);

@@ -21,6 +21,10 @@ internal sealed class EntityType(string name, Type entity, Type state, EntityLif
     /// <inheritdoc cref="EntityAttribute.Shared"/>
     internal bool IsShared { get; } = entity.GetCustomAttribute<EntityAttribute>() is { Shared: true };
 
+    /// <summary>How long its receipts are kept, unless their calls say. Null if the setting applies.</summary>
+    internal TimeSpan? RequestRetention { get; } =
+        entity.GetCustomAttribute<EntityAttribute>() is { RequestRetentionSeconds: > 0 and var kept } ? TimeSpan.FromSeconds(kept) : null;
+
     internal Type State => state;
 
     /// <summary>Whether the class is one of Actors, and not of the application.</summary>

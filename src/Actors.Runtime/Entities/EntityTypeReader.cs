@@ -27,6 +27,11 @@ internal static class EntityTypeReader
             $"has the invalid type name '{attribute?.Type}'. Use 1 to 100 characters of a-z, 0-9 and '-', and begin with a letter");
         Require(attribute is not { TtlSeconds: not 0 } || EntityRules.ValidateTtl(attribute.TtlSeconds) is null,
             $"has a TtlSeconds of {attribute?.TtlSeconds}. Use {EntityRules.TtlMin.TotalSeconds} to {EntityRules.TtlMax.TotalSeconds}, or 0 for entities that never expire");
+        var kept = attribute?.RequestRetentionSeconds ?? 0;
+        var (keptMin, keptMax) = (EntityRules.TypeRetentionMin.TotalSeconds, EntityRules.RetentionMax.TotalSeconds);
+        Require(kept == 0 || (kept >= keptMin && kept <= keptMax),
+            $"has a RequestRetentionSeconds of {kept}. Use {keptMin} to {keptMax}, so that receipts outlast the retries of every client, "
+            + "or 0 for the setting Actors:Entities:RequestRetention");
         if (entity.IsAbstract || entity.ContainsGenericParameters)
         {
             Require(false, "is abstract or generic. Put the [Entity] attribute on the classes that derive from it");

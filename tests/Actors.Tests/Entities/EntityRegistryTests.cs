@@ -2,6 +2,7 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Entities.Counters;
 using Actors.Entities.Documents;
+using Microsoft.Extensions.Options;
 using Shop;
 
 namespace Actors.Tests.Entities;
@@ -88,7 +89,7 @@ public sealed class EntityRegistryTests
             RequestRetention = TimeSpan.Zero,
             Types = { ["counter"] = new EntityTypeOptions { Ttl = TimeSpan.FromDays(4000) } },
         };
-        var validator = new EntityOptionsValidator([new EntityRegistration(typeof(Counter))]);
+        var validator = new EntityOptionsValidator([new EntityRegistration(typeof(Counter))], Options.Create(new ActorsClientOptions()));
         var failures = validator.Validate(null, options).Failures!.ToList();
         Assert.Contains(failures, failure => failure.Contains("Actors__Entities__RequestRetention", StringComparison.Ordinal));
         Assert.Contains(failures, failure => failure.Contains("Actors:Entities:Types:counter:Ttl", StringComparison.Ordinal));
