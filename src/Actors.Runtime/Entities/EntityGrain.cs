@@ -23,6 +23,10 @@ internal sealed class EntityGrain(
     // Shorter than the time after which a client repeats its call.
     private static readonly TimeSpan BacklogWaitMax = TimeSpan.FromMilliseconds(750);
 
+    // An entity that was called or will be due within this time stays in memory after a wake-up.
+    private static readonly TimeSpan BusyTime = TimeSpan.FromMinutes(1);
+
+    private long? _calledAt;
     private int _waiting;
     private CommandInbox? _inbox;
     private EntitySends? _sends;
@@ -35,11 +39,12 @@ internal sealed class EntityGrain(
         ? indexes.RecordTypeOf(Key.Kind) with { OwnerOf = _ => null }
         : indexes.RecordTypeOf(Key.Kind);
 
-    protected override bool IsSpent => Cell.Image.State is not { } state || (!state.IsLive(Cell.Now.Utc) && state.Sends is null);
+    protected override bool IsSpent
+        => Cell.Image.State is not { } state || (!state.IsLive(Cell.Now.Utc) && state.Sends is null) || !IsBusy(state);
 
     /// <summary>Null while the entity has no sends, as most never have.</summary>
     private EntitySends? Sends
-        => Cell.Image.State?.Sends is null ? null : _sends ??= new EntitySends(Key, Cell, targets, logger, SiloEnding);
+        => Cell.Image.State?.Sends is null ? null : _sends ??= new EntitySends(Key, Cell, targets, logger, RetireIfSpent, SiloEnding);
 
     private DueAlarm Alarm
         => _alarm ??= new DueAlarm(this, Key, () => Cell.Now, WakeAsync, ServiceProvider.GetRequiredService<AlarmLimits>(), logger);
@@ -51,6 +56,7 @@ internal sealed class EntityGrain(
         if (registry.Find(TypeName) is not { } type) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
         if (!await Memory.WaitForRoomAsync() && !IsEssential) throw RecordFaults.NoMemory();
         var started = Time.GetTimestamp();
+        _calledAt = started;
         var reply = EntityRules.Validate(call) is { } wrong ? new CommandReply.Refused(wrong) : await InboxOf(type).ExecuteAsync(call);
         while (reply is CommandReply.Refused { Refusal.Code: ActorsErrorCode.Overloaded })
         {
@@ -95,6 +101,7 @@ internal sealed class EntityGrain(
 
     private async Task<EntityReply> DescribeOwnAsync()
     {
+        _calledAt = Time.GetTimestamp();
         if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
         var (image, now) = await Cell.ReadAsync(static (image, now) => (image, now));
         RetireIfSpent();
@@ -103,6 +110,7 @@ internal sealed class EntityGrain(
 
     private async Task<EntityReply?> ObserveOwnAsync(ObserveRecord request, CancellationToken cancellationToken)
     {
+        _calledAt = Time.GetTimestamp();
         if (registry.Find(TypeName) is null) return new EntityReply.Refused(registry.RefuseUnknown(TypeName));
         var change = await AwaitChangeAsync(request, ObservedVersionOf, cancellationToken);
         RetireIfSpent();
@@ -115,6 +123,7 @@ internal sealed class EntityGrain(
 
     private async Task<CommandReply> ActOnOwnTimerAsync(ActOnTimer action)
     {
+        _calledAt = Time.GetTimestamp();
         if (registry.Find(TypeName) is not { } type) return new CommandReply.Refused(registry.RefuseUnknown(TypeName));
 
         // No command can have this name, so the receipts cannot be confused.
@@ -142,6 +151,9 @@ internal sealed class EntityGrain(
 
     // The time of a purge is also kept when the entity is created and deleted again.
     private static bool IsPurged(EntityState? state) => state is { State: null } && state.PurgedAt == state.UpdatedAt;
+
+    private bool IsBusy(EntityState state)
+        => (_calledAt is { } called && Time.GetElapsedTime(called) < BusyTime) || state.DueAt - Cell.Now.Utc <= BusyTime;
 
     private EntityReply Describe(EntityState? state, Moment now)
     {

@@ -32,7 +32,7 @@ internal sealed class SheddingSettings
     /// <summary>False if the host has turned shedding off, or has turned on Orleans' own.</summary>
     internal bool Sheds { get; }
 
-    /// <summary>Whether absent records and ended sagas go before their collection age. False if the host has chosen that age.</summary>
+    /// <summary>Whether spent records, such as ended sagas, go before their collection age. False if the host has chosen that age.</summary>
     internal bool RetiresEarly { get; }
 
     internal MemoryLimits Limits { get; }

@@ -45,7 +45,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     /// <summary>Whether the record is loaded even while the silo is short of memory, because leases depend on it.</summary>
     protected virtual bool IsEssential => true;
 
-    /// <summary>Whether the record is absent or final, so that it is not worth keeping in memory.</summary>
+    /// <summary>Whether the record is not worth keeping in memory, for example because it is absent or final.</summary>
     protected virtual bool IsSpent => false;
 
     /// <summary>Whether the grain has called <see cref="KeepAwake"/> for a long time, which another call would shorten.</summary>

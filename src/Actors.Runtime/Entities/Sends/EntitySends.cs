@@ -8,7 +8,7 @@ namespace Actors.Entities;
 
 /// <summary>Delivers the sends of one entity in the background, one at a time to each target. It runs on the grain's scheduler.</summary>
 internal sealed partial class EntitySends(
-    RecordKey key, RecordCell<EntityState> cell, ISendTargets targets, ILogger logger, CancellationToken siloEnding)
+    RecordKey key, RecordCell<EntityState> cell, ISendTargets targets, ILogger logger, Action attempted, CancellationToken siloEnding)
 {
     private const int ConcurrencyMax = 32;
 
@@ -60,6 +60,7 @@ internal sealed partial class EntitySends(
         }
 
         Deliver();
+        attempted();
     }
 
     /// <returns>Whether a result was recorded.</returns>
