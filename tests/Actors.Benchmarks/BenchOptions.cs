@@ -29,6 +29,7 @@ internal sealed record BenchOptions
           --only saga-locks  --waiters <n> sagas wait for one lock, 1 to 100000 (default 10000)
           --only overload what a silo finishes while it is offered four times its peak; takes --against and --work too
           --only saga-silos  what a command and a saga cost on one silo and on three; takes --against; needs redis-server
+          --only many-entities  three silos with --records entities (default 10000000), and with 10000; needs redis-server
           --only growth   adds a second PostgreSQL server under load; takes --records too (default 1000000)
           --only busy-key drains a database under 16 writers of one key with --records receipts (default 2000000)
           --only rate-limits  the limiter beside RedisRateLimiting, and --records keys (default 1000000); needs redis-server
@@ -96,6 +97,8 @@ internal sealed record BenchOptions
     internal bool Reads => Only is "reads";
 
     internal bool Memory => Only is "memory";
+
+    internal bool ManyEntities => Only is "many-entities";
 
     internal bool RateLimits => Only is "rate-limits";
 
@@ -182,7 +185,8 @@ internal sealed record BenchOptions
         ["--cases", var list, .. var rest]
             when BacklogOptions.Choose(list, [.. BacklogOptions.Limits, .. BacklogOptions.DueWork]) is { } cases
             => Parse(rest)?.WithBacklog(backlog => backlog with { Cases = cases }),
-        ["--only", "overload" or "cold", .. var rest] => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
+        ["--only", "overload" or "cold" or "many-entities", .. var rest]
+            => Parse(rest) is { } options ? options with { Only = arguments[1] } : null,
         ["--only", "rate-limits", .. var rest] => Parse(rest) is { } options ? options with { Only = "rate-limits" } : null,
         ["--only", "requests", .. var rest] => Parse(rest) is { } options ? options with { Only = "requests" } : null,
         ["--against", var folder, .. var rest]

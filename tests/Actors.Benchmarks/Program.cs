@@ -46,6 +46,7 @@ else if (options.JobStart || options.JobIdle || options.JobRate) await JobBench.
 else if (options.HasBacklog) await new BacklogLines(options, interrupted.Token).RunAsync();
 else if (options.Events) await EventLines.RunAsync(options, interrupted.Token);
 else if (options.Memory) return await MemoryBench.RunAsync(options, interrupted.Token) ? 0 : 1;
+else if (options.ManyEntities) return await ManyEntitiesBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.RateLimits) return await RateLimitBench.RunAsync(options, interrupted.Token) ? 0 : 1;
 else if (options.Overload) await OverloadLines.RunAsync(options, interrupted.Token);
 else if (options.Backup) await BackupLines.RunAsync(options, interrupted.Token);
