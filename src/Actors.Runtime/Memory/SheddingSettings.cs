@@ -32,7 +32,7 @@ internal sealed class SheddingSettings
     /// <summary>False if the host has turned shedding off, or has turned on Orleans' own.</summary>
     internal bool Sheds { get; }
 
-    /// <summary>Whether spent records, such as ended sagas, go before their collection age. False if the host has chosen that age.</summary>
+    /// <summary>Whether records that are not worth keeping go before their collection age. False if the host has set that.</summary>
     internal bool RetiresEarly { get; }
 
     internal MemoryLimits Limits { get; }

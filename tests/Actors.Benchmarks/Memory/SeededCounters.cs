@@ -38,7 +38,10 @@ internal static class SeededCounters
         {
             // Each has its own range of keys, because an index is filled fastest in order.
             var numbers = half == 0 ? Enumerable.Range(0, count / 2) : Enumerable.Range(count / 2, count - (count / 2));
-            foreach (var ids in numbers.Select(IdOf).Chunk(Chunk)) await RunAsync(bulk, Copy, [ids, Array.ConvertAll(ids, Slots.Of)], token);
+            foreach (var ids in numbers.Select(IdOf).Chunk(Chunk))
+            {
+                await RunAsync(bulk, Copy, [ids, Array.ConvertAll(ids, Slots.Of)], token);
+            }
         });
         await RunAsync(database, "vacuum analyze actors.record", [], cancellationToken);
         await RunAsync(database, "checkpoint", [], cancellationToken);

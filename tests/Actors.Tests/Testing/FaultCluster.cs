@@ -47,8 +47,10 @@ internal static class FaultCluster
     }
 }
 
+[Alias("Actors.Tests.Testing.IPlainGrain")]
 internal interface IPlainGrain : IGrainWithGuidKey
 {
+    [Alias("Where")]
     Task<SiloAddress> WhereAsync();
 }
 

@@ -97,7 +97,7 @@ public sealed class SiloCrashTests
     internal static Task<long[]> AddToAllAsync(ActorsClient actors) => Task.WhenAll(Enumerable.Range(0, 20).Select(async id =>
         (await actors.Entities.Get<Counter>($"{id}").ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel)).Value));
 
-    private sealed class Idle : ILeaderService
+    internal sealed class Idle : ILeaderService
     {
         public Task RunAsync(LeaderContext context, CancellationToken stopping) => Task.Delay(Timeout.Infinite, stopping);
     }

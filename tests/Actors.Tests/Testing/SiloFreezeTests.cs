@@ -1,3 +1,4 @@
+using Actors.Leaders;
 using Actors.Storage;
 using Actors.Testing.Crashes;
 using Actors.Tests.Support;
@@ -65,6 +66,25 @@ public sealed class SiloFreezeTests
         Assert.All(await SiloCrashTests.AddToAllAsync(actors), count => Assert.Equal(3, count));
         Assert.DoesNotContain(frozen, cluster.Silos);
         await ((GatedHost)frozen.SiloHost).Ended.WaitAsync(Eventually.DefaultTimeout, Cancel);
+    }
+
+    [Fact]
+    public async Task A_leader_that_stays_frozen_gets_a_successor()
+    {
+        await using var cluster = await FaultCluster.StartAsync(2, builder => builder.ConfigureSilo((options, silo) => silo.Services
+            .AddLeaderService<SiloCrashTests.Idle>("billing", leader =>
+            {
+                leader.Candidate = options.SiloName;
+                leader.Campaign = new CampaignOptions { Ttl = TimeSpan.FromSeconds(5) };
+            })));
+        var leaders = cluster.Client.GetActorsClient().Leaders;
+        var before = await Eventually.ReadAsync(() => leaders.DescribeAsync("billing", Cancel), role => role.Leader is not null);
+
+        _ = cluster.FreezeSilo(cluster.Silos.Single(silo => silo.Name == before.Leader));
+
+        var after = await Eventually.ReadAsync(
+            () => leaders.DescribeAsync("billing", Cancel), role => role.Leader is not null && role.Leader != before.Leader);
+        Assert.True(after.Term > before.Term);
     }
 
     [Fact]
