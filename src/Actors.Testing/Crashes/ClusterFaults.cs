@@ -43,19 +43,21 @@ internal sealed class ClusterFaults
     }
 
     /// <summary>
-    /// Declares the lost silos dead if no member is left to do that. In production, a silo is restarted at its address, which has the same
-    /// effect. A test's new silo has another address, and would wait for the lost ones.
+    /// Declares the lost silos dead for a silo that starts or stops, if no other member is left to do that. It would wait for them. In
+    /// production, a silo is restarted at its address, which ends its predecessor, but a test's new silo has another one.
     /// </summary>
-    internal async Task BuryIfNoneRunsAsync(IMembershipTable table, SiloAddress joiner, CancellationToken cancellationToken)
+    internal async Task BuryIfNoneRunsAsync(IMembershipTable table, SiloAddress own, CancellationToken cancellationToken)
     {
         while (Lost.Any())
         {
             var read = await table.ReadAllAsync(cancellationToken).ConfigureAwait(false);
-            var members = read.Members.Where(member => member.Item1.Status == SiloStatus.Active).ToList();
+            var members = read.Members
+                .Where(member => member.Item1.Status == SiloStatus.Active && !member.Item1.SiloAddress.Equals(own))
+                .ToList();
             if (members.Count == 0 || members.Exists(member => !Lost.Contains(member.Item1.SiloAddress))) return;
             var (entry, etag) = members[0];
             entry.Status = SiloStatus.Dead;
-            entry.AddSuspector(joiner, TimeProvider.System.GetUtcNow().UtcDateTime);
+            entry.AddSuspector(own, TimeProvider.System.GetUtcNow().UtcDateTime);
             await VoteAsync(entry.SiloAddress, () => table.UpdateRowAsync(entry, etag, read.Version.Next(), cancellationToken))
                 .ConfigureAwait(false);
         }

@@ -11,7 +11,8 @@ namespace Actors.Testing.Crashes;
 /// <summary>Puts a gate between each silo of a test cluster and all that the silos share.</summary>
 internal static class GateServices
 {
-    private const string OwnTable = "ungated";
+    /// <summary>The key of the membership table without the gate.</summary>
+    internal const string OwnTable = "ungated";
 
     /// <summary>
     /// Orleans adds its table and its directory after all delegates of the builder, so they are wrapped when the container is built. This

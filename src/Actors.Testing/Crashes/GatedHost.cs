@@ -50,6 +50,7 @@ internal sealed class GatedHost : IHost, IAsyncDisposable
 
         try
         {
+            if (status is not null && Faults.Lost.Any()) await BuryLostAsync().ConfigureAwait(false);
             await _inner.StopAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -74,6 +75,14 @@ internal sealed class GatedHost : IHost, IAsyncDisposable
     }
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    // A silo that stops no longer votes, so the last one would call the lost ones until its shutdown times out.
+    private async Task BuryLostAsync()
+    {
+        if (Services.GetKeyedService<IMembershipTable>(GateServices.OwnTable) is not { } table) return;
+        await Faults.BuryIfNoneRunsAsync(table, _address, CancellationToken.None).ConfigureAwait(false);
+        await Services.GetRequiredService<IClusterMembershipService>().Refresh(default, CancellationToken.None).ConfigureAwait(false);
+    }
 
     private async Task EndAsync()
     {

@@ -134,6 +134,20 @@ public sealed class SiloFreezeTests
         await ((GatedHost)frozen.SiloHost).Ended.WaitAsync(Eventually.DefaultTimeout, Cancel);
     }
 
+    [Fact]
+    public async Task The_last_silo_that_runs_does_not_wait_for_a_frozen_one_when_it_stops()
+    {
+        await using var cluster = await FaultCluster.StartAsync(2, FaultCluster.NeverVote);
+        var (last, frozen) = (cluster.Silos[0], cluster.Silos[1]);
+
+        await using (cluster.FreezeSilo(frozen))
+        {
+            await cluster.StopSiloAsync(last, Cancel);
+        }
+
+        Assert.Empty(cluster.Silos);
+    }
+
     /// <summary>Returns a write that is based on the present version of a counter.</summary>
     private static async Task<RecordWrite> LateWriteAsync(IRecordDatabase database)
     {
