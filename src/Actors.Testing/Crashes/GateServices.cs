@@ -1,3 +1,4 @@
+using Actors.Clustering;
 using Actors.Storage;
 using Actors.Testing.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -35,6 +36,9 @@ internal static class GateServices
             connections.ConfigureSiloInboundConnection(builder => GatedConnection.AddTo(builder, gate));
             connections.ConfigureGatewayInboundConnection(builder => GatedConnection.AddTo(builder, gate));
         });
+
+        // These silos have no TCP ports. The grace would probe a port that is closed, or that belongs to another program.
+        services.Configure<FailoverOptions>(failover => failover.SlowSiloTimeout = TimeSpan.Zero);
         WrapTable(services, gate, faults);
         for (var i = 0; i < services.Count; i++) services[i] = Wrap(services[i], gate, faults);
     }
