@@ -1,9 +1,12 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Actors.Calls;
 
 /// <summary>Tells the calls of an Orleans client that a silo is gone. Orleans itself tells only the calls of silos.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The sources have no timer and no handle.")]
 internal sealed class SiloLosses : IClusterConnectionStatusObserver
 {
-    private Signal _next = new();
+    private CancellationTokenSource _next = new();
 
     /// <summary>Is cancelled at the next loss.</summary>
     internal CancellationToken Next => Volatile.Read(ref _next).Token;
@@ -19,8 +22,5 @@ internal sealed class SiloLosses : IClusterConnectionStatusObserver
     }
 
     // Not on the caller's thread, which may serve a connection.
-    internal void Announce() => _ = Interlocked.Exchange(ref _next, new Signal()).CancelAsync();
-
-    /// <summary>It has no timer, so it needs no disposal.</summary>
-    private sealed class Signal : CancellationTokenSource;
+    internal void Announce() => _ = Interlocked.Exchange(ref _next, new CancellationTokenSource()).CancelAsync();
 }

@@ -77,7 +77,7 @@ internal static class KernelServices
         services.AddHostedService<InstrumentsStartup>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, StartupTaskGate>();
         if (!BuildTool.IsRunning) services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinSteps>();
-        services.AddSingleton<SiloEnding>();
+        services.AddSingleton<SiloEnding>().AddSingleton<IActivationWorkingSetObserver, ActivationEnding.Observer>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<SiloEnding>());
     }
 

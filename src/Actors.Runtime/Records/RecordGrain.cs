@@ -15,7 +15,7 @@ namespace Actors.Records;
 /// serves silos of an older version in the same cluster.
 /// </summary>
 [HashBasedPlacement]
-internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : Grain, IRecordGrain
+internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : Grain, IRecordGrain, IPolledGrain
     where TState : class
 {
     // Long enough for the calls that usually follow, such as the request for a saga's result.
@@ -30,6 +30,8 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private int _observers;
     private bool _isLeaving;
     private bool _mayBeOutdated;
+
+    public ActivationEnding Ending { get; } = new();
 
     /// <exception cref="RecordFaultException">The record was not loaded, because the silo is short of memory.</exception>
     protected RecordCell<TState> Cell => _cell ?? throw RecordFaults.NoMemory();
@@ -64,6 +66,9 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     /// <inheritdoc cref="SiloEnding.Begun"/>
     private protected CancellationToken SiloEnding { get; private set; }
+
+    /// <summary>Whether calls must not wait, because the silo or the activation ends.</summary>
+    private protected bool EndsWaits => SiloEnding.IsCancellationRequested || Ending.Begun.IsCancellationRequested;
 
     private bool RetiresEarly => ServiceProvider.GetRequiredService<SheddingSettings>().RetiresEarly;
 
@@ -192,7 +197,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
         while (true)
         {
             var state = Cell.PeekCommitted().State;
-            if (_isLeaving || SiloEnding.IsCancellationRequested) throw RecordFaults.Fenced(Key, "the activation has ended");
+            if (_isLeaving || EndsWaits) throw RecordFaults.Fenced(Key, "the activation has ended");
 
             RecordType.RequireOwn(state, Tenants.Current);
             var now = Cell.Now;
@@ -270,10 +275,10 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
         OnEnded();
     }
 
-    /// <summary>Waits for a task, a timeout, cancellation or the end of this silo, whichever comes first. Never throws.</summary>
+    /// <summary>Waits for a task, a timeout, cancellation or <see cref="EndsWaits"/>, whichever comes first. Never throws.</summary>
     private protected async Task WaitUpToAsync(Task awaited, TimeSpan wait, CancellationToken cancellationToken)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, SiloEnding);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, SiloEnding, Ending.Begun);
         await awaited.WaitAsync(wait, Time, over.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }

@@ -9,7 +9,7 @@ namespace Actors.Subscriptions;
 
 /// <summary>Holds the events that the lanes of a subscription offer at the moment. Each lane offers one event of a key at a time, so their order is kept.</summary>
 [Reentrant, GrainType(GrainTypes.SubscriptionPull)]
-internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEnding ending) : Grain, IPullGrain
+internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEnding ending) : Grain, IPullGrain, IPolledGrain
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -18,6 +18,10 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
 
     private readonly OrderedDictionary<Guid, Offer> _offers = [];
     private TaskCompletionSource _offered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public ActivationEnding Ending { get; } = new();
+
+    private bool EndsWaits => ending.Begun.IsCancellationRequested || Ending.Begun.IsCancellationRequested;
 
     public async Task<OfferReply> OfferAsync(OfferEvent command, CancellationToken cancellationToken)
     {
@@ -48,7 +52,7 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
             cancellationToken.ThrowIfCancellationRequested();
             var events = state.Status == SubscriptionStatus.Active ? Take(state, command.Max) : [];
             var left = Left(command.Wait, started);
-            if (!events.IsEmpty || left <= TimeSpan.Zero || ending.Begun.IsCancellationRequested) return new PulledEvents(events);
+            if (!events.IsEmpty || left <= TimeSpan.Zero || EndsWaits) return new PulledEvents(events);
             await WaitAsync(_offered.Task, left < WaitMax ? left : WaitMax, cancellationToken);
         }
     }
@@ -98,7 +102,7 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
     /// <summary>Waits for a task, but not longer than the silo runs.</summary>
     private async Task WaitAsync(Task task, TimeSpan limit, CancellationToken cancellationToken)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ending.Begun);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ending.Begun, Ending.Begun);
         await task.WaitAsync(limit, time, over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
