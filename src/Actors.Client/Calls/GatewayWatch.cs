@@ -13,8 +13,8 @@ internal sealed partial class GatewayWatch(IServiceProvider services, SiloLosses
     : PeriodicService("read the list of gateways", TimeProvider.System, logger), ILifecycleParticipant<IClusterClientLifecycle>
 {
     /// <summary>
-    /// Orleans' own period. It is also how long a client avoids a silo that has announced its stop. That must outlast the 5 s until the
-    /// silo leaves the list, or the client would return to it, and lose the calls that are under way when it leaves.
+    /// Orleans' own period. It is also how long a client avoids a silo that has announced its stop. If that ended before the silo leaves
+    /// the list, the client would return to it, and lose the calls that are under way when it leaves.
     /// </summary>
     internal static readonly TimeSpan RefreshPeriod = TimeSpan.FromSeconds(12);
 
@@ -24,7 +24,11 @@ internal sealed partial class GatewayWatch(IServiceProvider services, SiloLosses
     internal static readonly MethodInfo? Refresh = typeof(IClusterClient).Assembly.GetType("Orleans.Messaging.GatewayManager")
         ?.GetMethod("ExpediteUpdateLiveGatewaysSnapshot", BindingFlags.Instance | BindingFlags.NonPublic, []);
 
+    /// <summary>A silo that stops leaves the list before its end, and can still take a repeat with it.</summary>
+    private static readonly TimeSpan EchoDelay = TimeSpan.FromMilliseconds(750);
+
     private HashSet<Uri> _known = [];
+    private long? _lostAt;
 
     // Orleans reports the outage of the table.
     protected override LogLevel FailureLevel => LogLevel.Debug;
@@ -53,7 +57,14 @@ internal sealed partial class GatewayWatch(IServiceProvider services, SiloLosses
 
     private async Task LookAsync(CancellationToken stopping)
     {
-        HashSet<Uri> listed = [.. await services.GetRequiredService<IGatewayListProvider>().GetGatewaysAsync(stopping).ConfigureAwait(false)];
+        if (_lostAt is { } lostAt && Time.GetElapsedTime(lostAt) >= EchoDelay)
+        {
+            _lostAt = null;
+            losses.Announce();
+        }
+
+        var list = services.GetRequiredService<IGatewayListProvider>();
+        HashSet<Uri> listed = [.. await list.GetGatewaysAsync(stopping).ConfigureAwait(false)];
         if (listed.SetEquals(_known)) return;
 
         var lost = _known.Except(listed).ToList();
@@ -62,6 +73,7 @@ internal sealed partial class GatewayWatch(IServiceProvider services, SiloLosses
         if (lost.Count == 0) return;
 
         LogLost(Logger, lost[0]);
+        _lostAt = Time.GetTimestamp();
         losses.Announce();
     }
 

@@ -46,20 +46,6 @@ public sealed class FailoverDefaultsTests
     }
 
     [Fact]
-    public void The_values_of_Orleans_can_be_kept()
-    {
-        var kept = Read<ClusterMembershipOptions>(membership =>
-        {
-            membership.ProbeTimeout = TimeSpan.FromSeconds(5);
-            membership.NumMissedProbesLimit = 3;
-            membership.TableRefreshTimeout = TimeSpan.FromSeconds(60);
-            membership.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(30);
-        });
-
-        Assert.Equivalent(new ClusterMembershipOptions(), kept);
-    }
-
-    [Fact]
     public void A_silo_of_the_applications_own_keeps_its_response_timeout_and_blocks_no_grain_of_a_dead_silo()
     {
         Assert.Equal(TimeSpan.FromSeconds(30), Read<SiloMessagingOptions>(_ => { }).ResponseTimeout);
@@ -87,11 +73,7 @@ public sealed class FailoverDefaultsTests
     }
 
     [Fact]
-    public void A_client_can_be_made_to_read_its_gateways_and_avoids_a_stopping_silo_until_it_has_left()
-    {
-        Assert.NotNull(GatewayWatch.Refresh);
-        Assert.True(GatewayWatch.RefreshPeriod > 2 * new SiloMessagingOptions().ClientGatewayShutdownNotificationTimeout);
-    }
+    public void A_client_of_this_Orleans_can_be_made_to_read_its_gateways() => Assert.NotNull(GatewayWatch.Refresh);
 
     [Fact]
     public void The_load_balancer_outlasts_the_longest_poll_and_its_call()

@@ -127,19 +127,22 @@ internal sealed class SagaDriver(
         if (_budgeted is { } budgeted) await budgeted.Task;
     }
 
-    /// <summary>
-    /// Continues a saga whose process was declared dead, because a caller now waits for it. It also continues or moves one that the stop of
-    /// this silo has handed over.
-    /// </summary>
+    /// <summary>Continues or moves a saga that was handed over, or whose process is dead, because a caller now waits for it.</summary>
     internal async Task WakeForCallerAsync()
     {
         if (committer.Now.IsPaused || committer.Saga is not { Rules.WaitsInQueue: false } saga) return;
 
+        var isHandedOver = saga.Phase() == SagaPhase.HandedOver;
+        if (isHandedOver && Drain is { HasBegun: true })
+        {
+            await _run;
+            await WakeAsync();
+            return;
+        }
+
         // The caller does not wait for the saga's turn. If the write fails, the activation ends, and a sweeper tries again.
-        if (_run.IsCompleted && saga.Phase().HasDriver() && host.HasEnded(saga.Driver!)) WakeAsync().Ignore();
-        if (Drain is not { HasBegun: true } || saga.Phase() != SagaPhase.HandedOver) return;
-        await _run;
-        await WakeAsync();
+        var isOrphaned = saga.Phase().HasDriver() && host.HasEnded(saga.Driver!);
+        if (_run.IsCompleted && (isHandedOver || isOrphaned)) WakeAsync().Ignore();
     }
 
     /// <summary>Signals the tokens of the current calls, and ends the driver. It can be called on any thread.</summary>
