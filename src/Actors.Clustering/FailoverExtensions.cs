@@ -9,7 +9,14 @@ namespace Orleans.Hosting;
 /// <summary>Decides how fast a cluster notices a lost silo and moves its grains, wherever the application has not.</summary>
 internal static class FailoverExtensions
 {
+    /// <summary>Orleans' default.</summary>
+    internal const int MissedHeartbeats = 3;
+
+    /// <summary>With our period, this outlasts the 30 s between the heartbeats of a silo without Actors.</summary>
+    internal const int MissedHeartbeatsBesideOthers = 21;
+
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(2);
 
     /// <summary>Adds short probes, and the grace that keeps them from ending silos that are only slow.</summary>
     internal static void AddFastFailover(this IServiceCollection services)
@@ -22,7 +29,7 @@ internal static class FailoverExtensions
         if (!CallersMembershipTable.TryAdd(services)) return;
         services.ConfigureDefaultsOfCluster<ClusterMembershipOptions>(ShortenProbes);
         services.AddSingleton<IPostConfigureOptions<ClusterMembershipOptions>>(provider
-            => new PostConfigureOptions<ClusterMembershipOptions>(Options.DefaultName, IsLocalhost(provider) ? null : FitProbeRange));
+            => new PostConfigureOptions<ClusterMembershipOptions>(Options.DefaultName, KeepsDefaults(services, provider) ? null : Fit));
 
         // With a lease, the distributed directory blocks the grains of a dead silo for longer than a call may take.
         services.ConfigureDefaultsOfCluster<GrainDirectoryOptions>(directory => directory.RangeLeaseDuration = TimeSpan.Zero);
@@ -37,9 +44,22 @@ internal static class FailoverExtensions
     internal static bool IsLocalhost(IServiceProvider services)
         => services.ReadUnvalidated<DevelopmentClusterMembershipOptions>().PrimarySiloEndpoint is not null;
 
+    /// <summary>Takes back the allowance for silos without Actors, but keeps a limit that the application has set.</summary>
+    internal static void AllowFewMissedHeartbeats(ClusterMembershipOptions options)
+    {
+        if (options.NumMissedTableIAmAliveLimit == MissedHeartbeatsBesideOthers) options.NumMissedTableIAmAliveLimit = MissedHeartbeats;
+    }
+
     private static void ConfigureDefaultsOfCluster<TOptions>(this IServiceCollection services, Action<TOptions> configure)
         where TOptions : class
-        => services.InsertFirst(provider => new ConfigureOptions<TOptions>(IsLocalhost(provider) ? null : configure));
+        => services.InsertFirst(provider => new ConfigureOptions<TOptions>(KeepsDefaults(services, provider) ? null : configure));
+
+    /// <summary>The silos of Orleans' test cluster have no port, so they get no grace. Actors.Testing wraps that table, and guards them.</summary>
+    private static bool KeepsDefaults(IServiceCollection services, IServiceProvider provider)
+    {
+        var table = services.LastOrDefault(service => service.ServiceType == typeof(IMembershipTable) && !service.IsKeyedService);
+        return IsLocalhost(provider) || table?.ImplementationInstance?.GetType().Assembly.GetName().Name == "Orleans.TestingHost";
+    }
 
     private static void InsertFirst<TOptions>(this IServiceCollection services, Func<IServiceProvider, IConfigureOptions<TOptions>> create)
         where TOptions : class
@@ -50,7 +70,14 @@ internal static class FailoverExtensions
         options.ProbeTimeout = ProbeTimeout;
         options.NumMissedProbesLimit = 2;
         options.TableRefreshTimeout = TimeSpan.FromSeconds(2);
-        options.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(2);
+        options.IAmAliveTablePublishTimeout = HeartbeatPeriod;
+        options.NumMissedTableIAmAliveLimit = MissedHeartbeatsBesideOthers;
+    }
+
+    private static void Fit(ClusterMembershipOptions options)
+    {
+        FitProbeRange(options);
+        if (options.IAmAliveTablePublishTimeout != HeartbeatPeriod) AllowFewMissedHeartbeats(options);
     }
 
     /// <summary>Orleans derives the range from the timeout until it is set. So an application's own timeout gets Orleans' range.</summary>

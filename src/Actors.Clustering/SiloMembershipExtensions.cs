@@ -73,6 +73,10 @@ internal static class SiloMembershipExtensions
             options.SiloListeningEndpoint = endpoints.Listening(options.SiloPort);
             options.GatewayListeningEndpoint = endpoints.Listening(options.GatewayPort);
         });
+
+        // All silos of this cluster have Actors.
+        silo.Services.PostConfigure<ClusterMembershipOptions>(FailoverExtensions.AllowFewMissedHeartbeats);
+
         // This check compares the clocks of two machines. A silo whose clock is minutes ahead would declare every joining silo dead.
         silo.Configure<ClusterMembershipOptions>(options => options.EvictWhenMaxJoinAttemptTimeExceeded = false);
 #pragma warning disable ORLEANSEXP003 // Safety does not depend on it. It keeps activations in place when another silo stops.

@@ -1,15 +1,19 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 
 namespace Actors.Clustering;
 
 /// <summary>Spares a silent silo for a while if its process still exists. README.md in this folder has the argument.</summary>
 internal sealed partial class SlowSiloGrace(
-    IOptions<FailoverOptions> options, ILocalSiloDetails local, TimeProvider time, ILogger<SlowSiloGrace> logger)
+    IOptions<FailoverOptions> options,
+    IOptions<ClusterMembershipOptions> membership,
+    ILocalSiloDetails local,
+    TimeProvider time,
+    ILogger<SlowSiloGrace> logger)
 {
-    // Orleans votes at least every second about a silent silo, and not within 2 s of a message from it.
-    private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(2);
-
+    // Orleans votes after each probe of a silent silo, and not within two probes of a message from it.
+    private readonly TimeSpan _pauseMin = membership.Value.MaxProbeTimeout * 2;
     private readonly TimeSpan _timeout = options.Value.SlowSiloTimeout;
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, Suspicion> _suspicions = [];
@@ -37,7 +41,7 @@ internal sealed partial class SlowSiloGrace(
             var suspicion = _suspicions.GetValueOrDefault(entry.SiloAddress) ?? new Suspicion(entry.IAmAliveTime, now, now, now);
             var hasNewHeartbeat = suspicion.Heartbeat != entry.IAmAliveTime;
             if (hasNewHeartbeat) suspicion = suspicion with { Heartbeat = entry.IAmAliveTime, HeartbeatSince = now };
-            if (time.GetElapsedTime(suspicion.LastVote) > PauseMin) suspicion = suspicion with { VotesSince = now };
+            if (time.GetElapsedTime(suspicion.LastVote) > _pauseMin) suspicion = suspicion with { VotesSince = now };
 
             foreach (var (silo, old) in _suspicions)
             {

@@ -35,7 +35,13 @@ internal static class CallFaults
         or OperationCanceledException
         or ObjectDisposedException;
 
-    /// <summary>Whether a method of the application's has failed because its own call to Actors met an outage.</summary>
-    internal static bool MetOutage(Exception exception)
-        => exception is ActorsException { Code: ActorsErrorCode.OutcomeUnknown or ActorsErrorCode.Unavailable };
+    /// <summary>Whether a method of the application's was interrupted, as opposed to having an exception as its answer.</summary>
+    internal static bool InterruptsMethod(Exception exception) => exception switch
+    {
+        ActorsException fault => fault.Code is ActorsErrorCode.OutcomeUnknown or ActorsErrorCode.Unavailable,
+
+        // Orleans' timeouts have no cause. That of a lock which is held has one.
+        TimeoutException => exception.InnerException is null,
+        _ => OutcomeIsUnknown(exception),
+    };
 }

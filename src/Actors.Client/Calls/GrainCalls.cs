@@ -159,7 +159,10 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
             try
             {
                 var limits = new AttemptLimits(AttemptLimit(kind, wait, timeouts), Remaining(), loss);
-                return await AttemptAsync(call, attempt, limits, cancellationToken).ConfigureAwait(false);
+
+                // Nearly every call succeeds at the first attempt, which therefore does not pay for a token of its own. But one that waits
+                // must not go on without its caller: it could take events that nobody receives.
+                return await AttemptAsync(call, isCancelledAtEnd: attempt > 0 || waits, limits, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception exception) when (IsUnknown(exception) || CallFaults.NothingHappened(exception) || CallFaults.NotNow(exception))
             {
@@ -175,7 +178,10 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                 var retries = CallFaults.NothingHappened(exception)
                     || (CallFaults.NotNow(exception) && (waits || unanswered))
                     || (IsUnknown(exception) && kind != CallKind.Once);
-                var delay = RetryDelay(exception is TimeoutException || loss.IsCancellationRequested ? 0 : attempt);
+
+                // An attempt that has waited needs no further delay. A method of the application's can throw a timeout at once.
+                var hasWaited = loss.IsCancellationRequested || (exception is TimeoutException && kind != CallKind.Method);
+                var delay = RetryDelay(hasWaited ? 0 : attempt);
                 if (!retries || Remaining() <= delay || lifetime is { HasStopped: true })
                 {
                     // Without time left the outcome counts as unknown: an earlier call of the same request, such as a poll of a lock's queue, may
@@ -195,7 +201,7 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
         }
 
         bool IsUnknown(Exception exception)
-            => CallFaults.OutcomeIsUnknown(exception) || (kind == CallKind.Method && CallFaults.MetOutage(exception));
+            => kind == CallKind.Method ? CallFaults.InterruptsMethod(exception) : CallFaults.OutcomeIsUnknown(exception);
 
         TimeSpan Remaining()
         {
@@ -205,10 +211,9 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
     }
 
     private async Task<T> AttemptAsync<T>(
-        Func<CancellationToken, Task<T>> call, int attempt, AttemptLimits limits, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<T>> call, bool isCancelledAtEnd, AttemptLimits limits, CancellationToken cancellationToken)
     {
-        // Nearly every call succeeds at the first attempt, which therefore does not pay for a token of its own.
-        using var ended = attempt == 0 ? null : CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var ended = isCancelledAtEnd ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken) : null;
         var answer = call(ended?.Token ?? cancellationToken);
         try
         {

@@ -77,6 +77,12 @@ internal sealed class HeldLock : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether a method that has called this code holds the lease.</summary>
+    internal bool IsHeldByCaller()
+    {
+        lock (_lock) return !Lost.IsCancellationRequested && _calls?.Exists(call => call.SurroundsCaller) is true;
+    }
+
     /// <summary>Converts the lease. If the caller cancels, a background call finds out whether the conversion still happened.</summary>
     internal async Task ConvertAsync(LockMode mode, TimeSpan wait, CancellationToken cancellationToken)
     {

@@ -229,6 +229,7 @@ public sealed class LockClient
         var scope = LockScope.Current;
         if (request.Mode != LockMode.Exclusive) call = null;
         if (call is not null && scope?.Share(this, name, call) is { } shared) return new LockHandle(shared, call);
+        if (call is not null && wait != TimeSpan.Zero) scope?.RefuseWaitForCaller(this, name);
         var started = _time.GetTimestamp();
         for (var sessions = 1; ; sessions++)
         {

@@ -49,6 +49,15 @@ public sealed class LockScope : IDisposable
     internal HeldLock? Share(LockClient locks, string name, ScopedCall call)
         => _held.TryGetValue((locks, name), out var held) && held.Mode == LockMode.Exclusive && held.TryShare(call) ? held : null;
 
+    /// <summary>Refuses a wait that <see cref="Share"/> has not ended, if it would last until the waiter's own caller goes on.</summary>
+    internal void RefuseWaitForCaller(LockClient locks, string name)
+    {
+        if (!_held.TryGetValue((locks, name), out var held) || held.Mode != LockMode.Exclusive || !held.IsHeldByCaller()) return;
+        throw new ActorsException(new Refusal(
+            ActorsErrorCode.Deadlock,
+            $"The caller of this task holds the lock '{name}', and a parallel task has entered it again. Run these tasks one after another."));
+    }
+
     internal void Keep(LockClient locks, HeldLock held, ScopedCall call)
     {
         held.BeginSharing(call);

@@ -26,7 +26,13 @@ internal sealed class OtherSilos(IServiceProvider services, ILocalSiloDetails lo
     }
 
     /// <summary>Whether an active silo has answered with its metadata.</summary>
-    internal bool IsAnyActive() => Members().Any(member => member.Status == SiloStatus.Active && HasActors(member));
+    internal bool IsAnyActive() => ListActive().Any();
+
+    internal bool AllHaveActors() => Members().Where(member => member.Status == SiloStatus.Active).All(HasActors);
+
+    /// <summary>Lists the active silos that have answered with their metadata.</summary>
+    internal IEnumerable<SiloAddress> ListActive()
+        => Members().Where(member => member.Status == SiloStatus.Active && HasActors(member)).Select(member => member.SiloAddress);
 
     /// <summary>Waits briefly for the metadata of all active silos, and then returns <see cref="ListReleases"/>.</summary>
     internal async Task<List<SiloRelease>> WaitForReleasesAsync(CancellationToken cancellationToken)

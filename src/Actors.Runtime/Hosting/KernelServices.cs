@@ -51,6 +51,7 @@ internal static class KernelServices
     private static void AddCluster(this IServiceCollection services)
     {
         services.AddFastFailover();
+        services.AddHostedService<HeartbeatAllowance>();
         services.AddSingleton(typeof(SiloCalls<>));
         services.AddHostedService<ClusterGauges>().AddHostedService<StoreGauges>().AddHostedService<StarvationGuard>();
         services.AddSingleton<PlanCheck>().AddSingleton<StoreChanges>().AddHostedService<SlotMoverService>();

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using Actors.Cluster;
 using Actors.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
@@ -9,12 +10,7 @@ using Orleans.Services;
 namespace Actors.Records;
 
 /// <summary>Tells the <see cref="CommitWitness"/> of every silo of this silo's commits. Nothing waits for that or repeats it.</summary>
-internal sealed class CommitAnnouncer(
-    CommitWitness own,
-    IServiceProvider services,
-    IClusterMembershipService membership,
-    ILocalSiloDetails local,
-    ILogger<CommitAnnouncer> logger)
+internal sealed class CommitAnnouncer(CommitWitness own, IServiceProvider services, OtherSilos silos, ILogger<CommitAnnouncer> logger)
     : PeriodicService("tell the other silos of renewed leases", TimeProvider.System, logger)
 {
     private const int BatchMax = 1000;
@@ -51,9 +47,7 @@ internal sealed class CommitAnnouncer(
         var batch = ImmutableArray.CreateBuilder<CommitNotice>();
         while (batch.Count < BatchMax && _unsent.Reader.TryRead(out var notice)) batch.Add(notice);
         var notices = batch.DrainToImmutable();
-        var silos = membership.CurrentSnapshot.Members.Values
-            .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(local.SiloAddress));
-        await Task.WhenAll(silos.Select(silo => Others.Of(silo.SiloAddress).HearAsync(notices))).ConfigureAwait(false);
+        await Task.WhenAll(silos.ListActive().Select(silo => Others.Of(silo).HearAsync(notices))).ConfigureAwait(false);
     }
 
     private sealed class Witnesses(IServiceProvider services) : GrainServiceClient<ICommitWitnessService>(services)

@@ -250,6 +250,33 @@ public sealed class GrainCallsTests : IAsyncDisposable
         => Assert.Equal([2], (await _calls.ReadAsync(LoseFirstAsync, Cancel, wait: TimeSpan.FromMilliseconds(200))).Items);
 
     [Fact]
+    public async Task A_first_attempt_that_waits_is_cancelled_when_it_is_given_up()
+    {
+        List<CancellationToken> tokens = [];
+
+        await _calls.ReadAsync(NoteAsync, Cancel, wait: TimeSpan.FromMilliseconds(200));
+
+        Assert.Equal([true, false], tokens.Select(token => token.IsCancellationRequested));
+
+        Task<Page<int>> NoteAsync(CancellationToken attempt)
+        {
+            tokens.Add(attempt);
+            return LoseFirstAsync(attempt);
+        }
+    }
+
+    [Fact]
+    public async Task A_method_that_keeps_throwing_timeouts_is_repeated_with_growing_delays()
+    {
+        var call = _calls.InvokeMethodAsync(FailAsync, responseTimeout: TimeSpan.FromSeconds(1), Cancel);
+
+        Assert.Equal(ActorsErrorCode.OutcomeUnknown, (await Assert.ThrowsAsync<ActorsException>(() => call)).Code);
+        Assert.InRange(_attempts, 2, 30);
+
+        Task<int> FailAsync(CancellationToken attempt) => Task.FromException<int>(new TimeoutException($"Attempt {++_attempts}."));
+    }
+
+    [Fact]
     public async Task Attempts_that_are_rejected_at_once_do_not_lengthen_the_limit_of_later_ones()
     {
         var calls = Create(callTimeout: TimeSpan.FromSeconds(10), attemptTimeout: TimeSpan.FromMilliseconds(100));

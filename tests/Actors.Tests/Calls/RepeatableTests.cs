@@ -30,6 +30,7 @@ public sealed class RepeatableTests(RepeatableTests.Node node) : IClassFixture<R
     public static TheoryData<Exception> Answers =>
     [
         new InvalidOperationException("No."),
+        new TimeoutException("The lock is held.", new ActorsException(new Refusal(ActorsErrorCode.LockHeld, "Held."))),
         new ActorsException(new Refusal(ActorsErrorCode.Overloaded, "Too much.")),
     ];
 

@@ -3,11 +3,14 @@ using System.Text.RegularExpressions;
 using Actors.Calls;
 using Actors.Clustering;
 using Actors.Tests.Layout;
+using Actors.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Runtime.MembershipService.SiloMetadata;
+using Orleans.TestingHost;
 
 namespace Actors.Tests.Clustering;
 
@@ -73,6 +76,42 @@ public sealed class FailoverDefaultsTests
     }
 
     [Fact]
+    public async Task A_test_cluster_without_the_guard_against_false_deaths_keeps_the_values_of_Orleans()
+    {
+        var builder = new InProcessTestClusterBuilder(1).ConfigureSilo((_, silo) => silo.AddActors(actors => actors.UseMemory()));
+        builder.Options.ConfigureFileLogging = false;
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync(Cancel);
+
+        Assert.Equivalent(new ClusterMembershipOptions(), MembershipOf(cluster.Silos[0]));
+    }
+
+    [Fact]
+    [SecondTier]
+    public async Task A_silo_without_Actors_does_not_look_stale_between_its_heartbeats()
+    {
+        var isPlain = false;
+        var builder = new InProcessTestClusterBuilder(1).AddActors();
+        builder.ConfigureSilo((_, silo) => silo.Services.PostConfigure<SiloMetadata>(metadata =>
+        {
+            if (isPlain) typeof(SiloMetadata).GetProperty(nameof(metadata.Metadata))!.SetValue(metadata, metadata.Metadata.Clear());
+        }));
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync(Cancel);
+        var membership = MembershipOf(cluster.Silos[0]);
+        await Eventually.HoldsAsync(() => StaleAfter() == TimeSpan.FromSeconds(6));
+
+        isPlain = true;
+        var plain = await cluster.StartAdditionalSiloAsync();
+        await Eventually.HoldsAsync(() => StaleAfter() > new ClusterMembershipOptions().IAmAliveTablePublishTimeout);
+
+        await cluster.StopSiloAsync(plain, Cancel);
+        await Eventually.HoldsAsync(() => StaleAfter() == TimeSpan.FromSeconds(6));
+
+        TimeSpan StaleAfter() => membership.IAmAliveTablePublishTimeout * membership.NumMissedTableIAmAliveLimit;
+    }
+
+    [Fact]
     public void A_client_of_this_Orleans_can_be_made_to_read_its_gateways() => Assert.NotNull(GatewayWatch.Refresh);
 
     [Fact]
@@ -83,6 +122,9 @@ public sealed class FailoverDefaultsTests
 
         Assert.InRange(TimeSpan.FromSeconds(60) + _client.CallTimeout, TimeSpan.Zero, TimeSpan.FromSeconds(seconds - 1));
     }
+
+    private static ClusterMembershipOptions MembershipOf(InProcessSiloHandle silo)
+        => silo.ServiceProvider.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value;
 
     /// <summary>The application's setting comes before <c>AddActors</c>, and its membership after.</summary>
     private static TOptions Read<TOptions>(Action<TOptions> own)

@@ -5,6 +5,7 @@ using Actors.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
+using Orleans.Configuration;
 
 namespace Actors.Tests.Clustering;
 
@@ -21,7 +22,8 @@ public sealed class SlowSiloGraceTests : ILocalSiloDetails, IDisposable
         // It never accepts a connection, as a frozen process does not.
         _suspect.Start();
         _endpoint = (IPEndPoint)_suspect.LocalEndpoint;
-        _grace = new SlowSiloGrace(Options.Create(new FailoverOptions()), this, _time, NullLogger<SlowSiloGrace>.Instance);
+        var membership = Options.Create(new ClusterMembershipOptions { MaxProbeTimeout = TimeSpan.FromSeconds(1) });
+        _grace = new SlowSiloGrace(Options.Create(new FailoverOptions()), membership, this, _time, NullLogger<SlowSiloGrace>.Instance);
     }
 
     public SiloAddress SiloAddress { get; private set; } = SiloAddress.New(IPAddress.Loopback, 1, 2);

@@ -45,6 +45,23 @@ public sealed class ParallelScopeTests(LockNode node)
     }
 
     [Fact]
+    public async Task Several_tasks_that_would_wait_for_their_caller_are_all_refused()
+    {
+        using var scope = LockScope.Begin();
+        await using var parent = await Locks.AcquireAsync(_name, cancellationToken: Cancel);
+        var leave = new TaskCompletionSource();
+        var first = await EnterAsync(leave.Task);
+
+        Task[] others = [WaitAsync(), WaitAsync()];
+
+        foreach (var other in others) Assert.Equal(ActorsErrorCode.Deadlock, (await Assert.ThrowsAsync<ActorsException>(() => other)).Code);
+        leave.SetResult();
+        await first.WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        async Task WaitAsync() => await Locks.AcquireAsync(_name, wait: TimeSpan.FromSeconds(10), cancellationToken: Cancel);
+    }
+
+    [Fact]
     public async Task Calls_one_after_another_share_the_locks_of_their_caller_at_any_depth()
     {
         using var scope = LockScope.Begin();

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Actors.Calls;
 using Actors.Feed;
 using Actors.Storage;
 using Actors.Subscriptions;
@@ -67,7 +68,7 @@ public sealed class InstrumentationTests
     }
 
     [Fact]
-    public void Only_a_process_that_traces_filters_its_calls()
+    public void Only_a_process_that_traces_has_the_filter_for_traces()
     {
         var services = new ServiceCollection().AddActorsClient();
         Assert.Equal(0, CountFilters());
@@ -79,7 +80,8 @@ public sealed class InstrumentationTests
         services = new ServiceCollection().AddActorsClient();
         Assert.Equal(1, CountFilters());
 
-        int CountFilters() => services.Count(service => service.ServiceType == typeof(IOutgoingGrainCallFilter));
+        int CountFilters() => services.Count(service => service.ServiceType == typeof(IOutgoingGrainCallFilter)
+            && service.ImplementationType != typeof(RepeatFilter));
     }
 
     [Fact]
