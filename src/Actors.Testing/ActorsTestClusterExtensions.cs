@@ -94,14 +94,14 @@ public static class ActorsTestClusterExtensions
             store.AddTo(silo.Services);
             TestShutdown.AddTo(silo.Services);
             silo.Services.AddSingleton<TestHostMark>();
-            silo.Configure<SiloMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
+            silo.Services.ConfigureDefaults<SiloMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         };
     }
 
     private static void AddClient(IClientBuilder client)
     {
         client.Services.AddActorsClient();
-        client.Configure<ClientMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
+        client.Services.ConfigureDefaults<ClientMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
     }
 
     private sealed class Configurator : ISiloConfigurator, IClientBuilderConfigurator

@@ -1,3 +1,4 @@
+using Actors.Calls;
 using Actors.Commands;
 using Actors.Records;
 
@@ -17,6 +18,6 @@ internal interface IEntityGrain : IRecordGrain, ICommandGrain
 internal interface IObservedEntityGrain : IGrainWithStringKey
 {
     /// <summary>Returns the entity when it differs from what the caller has seen, or null after the wait.</summary>
-    [Alias("Observe")]
+    [Alias("Observe"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<EntityReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Actors.Calls;
 using Actors.Records;
 using Actors.Sagas;
 
@@ -9,7 +10,7 @@ namespace Actors.Erasure;
 internal interface IPurgeGrain : IRecordGrain
 {
     /// <summary>Begins the purge unless it has begun, and waits a moment for its end.</summary>
-    [Alias("Purge")]
+    [Alias("Purge"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<PurgeReply> PurgeAsync(PurgeRequest request, CancellationToken cancellationToken);
 }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Calls;
 
 namespace Actors.Feed;
 
@@ -7,7 +8,7 @@ namespace Actors.Feed;
 internal interface IFeedGrain : IGrainWithStringKey
 {
     /// <summary>Returns the events after a cursor. If there are none yet, waits up to <see cref="ReadFeed.Wait"/>.</summary>
-    [Alias("Read")]
+    [Alias("Read"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken);
 }
 

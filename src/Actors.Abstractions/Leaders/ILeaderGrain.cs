@@ -1,3 +1,4 @@
+using Actors.Calls;
 using Actors.Records;
 
 namespace Actors.Leaders;
@@ -41,7 +42,7 @@ internal interface ILeaderGrain : IRecordGrain
     /// Returns at once if the role has changed since the version that the caller has seen. Otherwise returns at the next change, or
     /// when the wait ends.
     /// </summary>
-    [Alias("Observe")]
+    [Alias("Observe"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<LeaderDescription> ObserveAsync(ObserveRole request, CancellationToken cancellationToken);
 
     /// <summary>Returns the current state of the role (linearizable).</summary>

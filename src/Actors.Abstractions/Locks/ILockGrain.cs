@@ -1,3 +1,4 @@
+using Actors.Calls;
 using Actors.Records;
 using Orleans.Concurrency;
 
@@ -8,7 +9,7 @@ namespace Actors.Locks;
 internal interface ILockGrain : IRecordGrain
 {
     /// <summary>Acquires the lock, or polls for it: granted, waiting or refused.</summary>
-    [Alias("Acquire")]
+    [Alias("Acquire"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<LockReply> AcquireAsync(AcquireLock command, CancellationToken cancellationToken);
 
     /// <summary>Renews a lease: granted or refused.</summary>
@@ -24,7 +25,7 @@ internal interface ILockGrain : IRecordGrain
     Task<LockReply> BreakAsync(BreakLock command, CancellationToken cancellationToken);
 
     /// <summary>Changes the mode of a lease, or polls for that: granted, waiting or refused.</summary>
-    [Alias("Convert")]
+    [Alias("Convert"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<LockReply> ConvertAsync(ConvertLock command, CancellationToken cancellationToken);
 
     /// <summary>Asks a holder to release its lease: done or refused.</summary>

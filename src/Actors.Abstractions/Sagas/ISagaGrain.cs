@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Calls;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -28,7 +29,7 @@ internal interface ISagaGrain : IRecordGrain
     Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken);
 
     /// <summary>Returns the saga when it has ended, or after <paramref name="wait"/>, at most 5 s.</summary>
-    [Alias("Await")]
+    [Alias("Await"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<SagaReply> AwaitAsync(TimeSpan wait, CancellationToken cancellationToken);
 
     /// <summary>Returns the newest entries of the history, oldest first. Null if the saga does not exist.</summary>
@@ -45,7 +46,7 @@ internal interface ISagaGrain : IRecordGrain
 internal interface IObservedSagaGrain : IGrainWithStringKey
 {
     /// <summary>Returns the saga when it differs from what the caller has seen, or null after the wait.</summary>
-    [Alias("Observe")]
+    [Alias("Observe"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<SagaReply?> ObserveAsync(ObserveRecord request, CancellationToken cancellationToken);
 }
 

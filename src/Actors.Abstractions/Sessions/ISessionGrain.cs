@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Calls;
 using Actors.Leases;
 using Actors.Records;
 using Orleans.Concurrency;
@@ -22,7 +23,7 @@ internal interface ISessionGrain : IRecordGrain
     Task<SessionReply> EndAsync(EndSession command, CancellationToken cancellationToken);
 
     /// <summary>Returns the notes after the last one that the owner has seen, as soon as there are any: open or refused.</summary>
-    [Alias("Listen")]
+    [Alias("Listen"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<SessionReply> ListenAsync(ListenToSession request, CancellationToken cancellationToken);
 
     /// <summary>Describes the session; null if it has no record.</summary>
@@ -41,7 +42,7 @@ internal interface ISessionGrain : IRecordGrain
     Task LeaveAsync(LeaveSession command, CancellationToken cancellationToken);
 
     /// <summary>For grains: returns when the session has ended, durably, or when the wait is over: open or refused.</summary>
-    [Alias("Watch")]
+    [Alias("Watch"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<SessionReply> WatchAsync(WatchSession request, CancellationToken cancellationToken);
 
     /// <summary>

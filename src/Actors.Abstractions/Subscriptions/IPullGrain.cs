@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Calls;
 using Actors.Feed;
 
 namespace Actors.Subscriptions;
@@ -10,11 +11,11 @@ namespace Actors.Subscriptions;
 internal interface IPullGrain : IGrainWithStringKey
 {
     /// <summary>Offers an event, and waits a few seconds for its consumer. While the event is <see cref="OfferStatus.Taken"/>, call it again.</summary>
-    [Alias("Offer")]
+    [Alias("Offer"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<OfferReply> OfferAsync(OfferEvent command, CancellationToken cancellationToken);
 
     /// <summary>Takes events that are offered. If there are none, waits for one.</summary>
-    [Alias("Take")]
+    [Alias("Take"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<PulledEvents> TakeAsync(TakeEvents command, CancellationToken cancellationToken);
 
     /// <summary>Ends events that were taken. Returns how many of them were still expected.</summary>

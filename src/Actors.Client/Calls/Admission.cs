@@ -36,6 +36,7 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _waitingSince;
     private TimeSpan? _lastAnswer;
+    private TimeSpan _failover;
     private int _burstSize;
     private bool _isWatching;
 
@@ -73,6 +74,19 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
         }
 
         return Refuse("More requests arrive than the service finishes.");
+    }
+
+    /// <summary>
+    /// Notes that an attempt has ended with the loss of a silo. The time until now says nothing about the speed of the other silos, and the
+    /// calls that have gathered meanwhile are a burst.
+    /// </summary>
+    internal void NoteFailover()
+    {
+        lock (_lock)
+        {
+            _failover = _waitingSince = Advance();
+            _burstSize = Math.Max(_burstSize, _waiting.Count + _inProgress.Count);
+        }
     }
 
     /// <summary>Runs new work when it has a place.</summary>
@@ -188,7 +202,8 @@ internal sealed class Admission(ActorsClientOptions options, TimeProvider time)
             if (isAnswered)
             {
                 _lastAnswer = now;
-                _limit.OnAnswered(now - place.Value.Since, othersWait: _waiting.Count > 0);
+                var since = place.Value.Since > _failover ? place.Value.Since : _failover;
+                _limit.OnAnswered(now - since, othersWait: _waiting.Count > 0);
             }
 
             AdmitWaiters(now);

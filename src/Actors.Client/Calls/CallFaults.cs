@@ -16,6 +16,11 @@ internal static class CallFaults
         _ => new Refusal(ActorsErrorCode.Unavailable, "The service did not respond in time. Nothing was changed. Try again."),
     };
 
+    internal static Refusal ExplainMethod(Exception last) => new(
+        ActorsErrorCode.OutcomeUnknown,
+        "No attempt of the grain's method has succeeded in time, but one may have had its effect. The inner exception has the cause. "
+            + (last is TimeoutException ? "If the method needs longer, put [ResponseTimeout] on it." : "Read the grain's state first."));
+
     private static Refusal Unknown(string reason) => new(
         ActorsErrorCode.OutcomeUnknown,
         $"The outcome of the request is unknown.{reason} Retry with the same request id. If it had none, read the current state first.");
@@ -42,6 +47,9 @@ internal static class CallFaults
 
         // Orleans' timeouts have no cause. That of a lock which is held has one.
         TimeoutException => exception.InnerException is null,
+
+        // Orleans wraps what a storage provider throws, also for a state that is too large.
+        OrleansException { InnerException: ArgumentException } => false,
         _ => OutcomeIsUnknown(exception),
     };
 }

@@ -173,7 +173,14 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                 // A timeout says less than what an earlier attempt has met.
                 if (last is null || exception is not TimeoutException) last = exception;
                 if (exception is TimeoutException) timeouts++;
-                if (exception is SiloUnavailableException) timeouts = 0;
+                if (exception is SiloUnavailableException)
+                {
+                    timeouts = 0;
+                    Admission.NoteFailover();
+                }
+
+                // A poll has its own response timeout, which Orleans does not extend for a debugger.
+                if (exception is TimeoutException && waits && kind != CallKind.Method && IsDebugged()) started = time.GetTimestamp();
                 unanswered |= IsUnknown(exception);
                 var retries = CallFaults.NothingHappened(exception)
                     || (CallFaults.NotNow(exception) && (waits || unanswered))
@@ -187,7 +194,8 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                     // Without time left the outcome counts as unknown: an earlier call of the same request, such as a poll of a lock's queue, may
                     // still take effect.
                     var unknown = (unanswered || retries) && kind is not (CallKind.Read or CallKind.List);
-                    throw new ActorsException(CallFaults.Explain(last, unknown), last);
+                    var refusal = kind == CallKind.Method ? CallFaults.ExplainMethod(last) : CallFaults.Explain(last, unknown);
+                    throw new ActorsException(refusal, last);
                 }
 
                 await Task.Delay(delay, time, cancellationToken).ConfigureAwait(false);

@@ -43,6 +43,20 @@ public sealed class AdmissionTests
     }
 
     [Fact]
+    public async Task The_answers_that_a_failover_has_delayed_get_no_call_refused()
+    {
+        var stuck = Send(Usual);
+        _time.Advance(TimeSpan.FromSeconds(9));
+        Send(1000);
+
+        _admission.NoteFailover();
+        foreach (var call in stuck) await call.AnswerAsync();
+        _time.Advance(TimeSpan.FromSeconds(1.1));
+
+        Assert.DoesNotContain(Send(100), call => call.Result.IsCompleted);
+    }
+
+    [Fact]
     public async Task New_work_is_refused_at_once_behind_a_long_queue_that_has_lasted()
     {
         await OverloadAsync();

@@ -30,6 +30,7 @@ public sealed class RepeatableTests(RepeatableTests.Node node) : IClassFixture<R
     public static TheoryData<Exception> Answers =>
     [
         new InvalidOperationException("No."),
+        new OrleansException("Error from storage provider.", new ArgumentException("The state is too large.")),
         new TimeoutException("The lock is held.", new ActorsException(new Refusal(ActorsErrorCode.LockHeld, "Held."))),
         new ActorsException(new Refusal(ActorsErrorCode.Overloaded, "Too much.")),
     ];
@@ -194,7 +195,7 @@ public sealed class RepeatableTests(RepeatableTests.Node node) : IClassFixture<R
 
 internal interface IScriptedGrain : IGrainWithGuidKey
 {
-    [Repeatable, ResponseTimeout("01:00:00")]
+    [Repeatable, ResponseTimeout("00:01:00")]
     Task<int> SumAsync(List<int> numbers, CancellationToken cancellationToken);
 
     [Repeatable]

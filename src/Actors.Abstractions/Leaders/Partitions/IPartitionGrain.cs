@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Calls;
 using Actors.Leases;
 using Actors.Records;
 
@@ -22,7 +23,7 @@ internal interface IPartitionGrain : IRecordGrain
     /// Returns at once if the group has changed since the generation that the caller has seen. Otherwise returns at the next change, or
     /// when the wait ends.
     /// </summary>
-    [Alias("Observe")]
+    [Alias("Observe"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<GroupDescription> ObserveAsync(ObserveGroup request, CancellationToken cancellationToken);
 
     /// <summary>Returns the current state of the group (linearizable).</summary>
