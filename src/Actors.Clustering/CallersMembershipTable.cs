@@ -4,8 +4,8 @@ namespace Actors.Clustering;
 
 /// <summary>
 /// The membership table as Orleans' membership sees it. Exceptions of the database driver become <see cref="OrleansException"/>. The grain
-/// directory may read the table during a call to a grain, and the call then fails with the exception of that read. Orleans cannot send driver
-/// exceptions between silos: callers would get a missing codec error, which explains nothing and is not retried.
+/// directory may read the table during a call to a grain, and the call then fails with the exception of that read. Orleans cannot send
+/// driver exceptions between silos: callers would get a missing codec error, which explains nothing and is not retried.
 /// It also drops the votes that <see cref="SlowSiloGrace"/> holds back.
 /// </summary>
 internal sealed class CallersMembershipTable(IMembershipTable table, SlowSiloGrace? grace) : IMembershipTable

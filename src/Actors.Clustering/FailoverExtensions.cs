@@ -40,7 +40,7 @@ internal static class FailoverExtensions
         where TOptions : class
         => services.InsertFirst(_ => new ConfigureOptions<TOptions>(configure));
 
-    /// <summary>Whether one silo holds the membership table in its memory. Such a cluster is for development, and ends with that silo.</summary>
+    /// <summary>Whether one silo has the membership table in its memory. Such a cluster is for development.</summary>
     internal static bool IsLocalhost(IServiceProvider services)
         => services.ReadUnvalidated<DevelopmentClusterMembershipOptions>().PrimarySiloEndpoint is not null;
 
@@ -54,7 +54,7 @@ internal static class FailoverExtensions
         where TOptions : class
         => services.InsertFirst(provider => new ConfigureOptions<TOptions>(KeepsDefaults(services, provider) ? null : configure));
 
-    /// <summary>The silos of Orleans' test cluster have no port, so they get no grace. Actors.Testing wraps that table, and guards them.</summary>
+    /// <summary>A test cluster's silos have no port, so they get no grace. Actors.Testing wraps its table, and guards them.</summary>
     private static bool KeepsDefaults(IServiceCollection services, IServiceProvider provider)
     {
         var table = services.LastOrDefault(service => service.ServiceType == typeof(IMembershipTable) && !service.IsKeyedService);

@@ -32,9 +32,9 @@ internal sealed partial class FailoverLine(
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Failover: a probe times out after {MinProbeTimeout} to {MaxProbeTimeout} s, and {NumMissedProbesLimit} misses start a vote. "
-            + "A slow silo gets {SlowSiloTimeout} s more. The membership table is read every {TableRefreshTimeout} s, and gets a heartbeat "
-            + "every {IAmAliveTablePublishTimeout} s. The response timeout is {ResponseTimeout} s.")]
+        Message = "Failover: a probe times out after {MinProbeTimeout} to {MaxProbeTimeout} s, and {NumMissedProbesLimit} misses start a "
+            + "vote. A slow silo gets {SlowSiloTimeout} s more. The membership table is read every {TableRefreshTimeout} s, and gets a "
+            + "heartbeat every {IAmAliveTablePublishTimeout} s. The response timeout is {ResponseTimeout} s.")]
     private partial void LogValues(
         double minProbeTimeout,
         double maxProbeTimeout,

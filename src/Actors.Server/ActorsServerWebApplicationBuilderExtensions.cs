@@ -53,7 +53,8 @@ public static class ActorsServerWebApplicationBuilderExtensions
         {
             silo.AddActors(configure);
             if (!services.Any(service => service.ServiceType == typeof(IRecordDatabase))) services.AddStorage(configuration);
-            services.ConfigureDefaults<SiloMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
+            services.ConfigureDefaults<SiloMessagingOptions>(
+                options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
             silo.UseActorsMembership();
             services.AddHostedService<RedisWitness>().AddHostedService<SingleNodeLine>();
         });

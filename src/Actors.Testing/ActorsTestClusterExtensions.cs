@@ -94,14 +94,16 @@ public static class ActorsTestClusterExtensions
             store.AddTo(silo.Services);
             TestShutdown.AddTo(silo.Services);
             silo.Services.AddSingleton<TestHostMark>();
-            silo.Services.ConfigureDefaults<SiloMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
+            silo.Services.ConfigureDefaults<SiloMessagingOptions>(
+                options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
         };
     }
 
     private static void AddClient(IClientBuilder client)
     {
         client.Services.AddActorsClient();
-        client.Services.ConfigureDefaults<ClientMessagingOptions>(options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
+        client.Services.ConfigureDefaults<ClientMessagingOptions>(
+            options => options.ResponseTimeout = ClientMembershipExtensions.ResponseTimeout);
     }
 
     private sealed class Configurator : ISiloConfigurator, IClientBuilderConfigurator

@@ -138,7 +138,8 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
     internal static TimeSpan NextSlice(TimeSpan left, TimeSpan max) => TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, max.Ticks));
 
     /// <summary>Calls a repeatable method of the application's. Only it knows how long it takes, so Orleans limits each attempt.</summary>
-    internal Task<T> InvokeMethodAsync<T>(Func<CancellationToken, Task<T>> call, TimeSpan responseTimeout, CancellationToken cancellationToken)
+    internal Task<T> InvokeMethodAsync<T>(
+        Func<CancellationToken, Task<T>> call, TimeSpan responseTimeout, CancellationToken cancellationToken)
         => CallAsync(call, CallKind.Method, responseTimeout, cancellationToken);
 
     private async Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CallKind kind, TimeSpan wait, CancellationToken cancellationToken)

@@ -53,7 +53,7 @@ internal sealed class RepeatableMethods(IOptions<GrainTypeOptions> grains) : ISt
         if (method.IsDefined(typeof(OneWayAttribute))) return "its caller gets no answer";
 
         // Such as [Transaction]. Its request has a state that belongs to one attempt.
-        var special = method.CustomAttributes.FirstOrDefault(attribute => attribute.AttributeType.IsDefined(typeof(InvokableBaseTypeAttribute)));
+        var special = method.CustomAttributes.FirstOrDefault(one => one.AttributeType.IsDefined(typeof(InvokableBaseTypeAttribute)));
         return special is null ? null : $"it has {special.AttributeType.Name}";
     }
 

@@ -55,7 +55,7 @@ public sealed class LockScope : IDisposable
         if (!_held.TryGetValue((locks, name), out var held) || held.Mode != LockMode.Exclusive || !held.IsHeldByCaller()) return;
         throw new ActorsException(new Refusal(
             ActorsErrorCode.Deadlock,
-            $"The caller of this task holds the lock '{name}', and a parallel task has entered it again. Run these tasks one after another."));
+            $"The caller of this task holds the lock '{name}', and a parallel task has entered it again. Run the tasks in turn."));
     }
 
     internal void Keep(LockClient locks, HeldLock held, ScopedCall call)

@@ -46,7 +46,7 @@ internal sealed class PoolGuard
         ThreadPool.SetMaxThreads(maximum, completionPorts);
     }
 
-    /// <summary>.NET tries other sizes several times a second. A loop would take each added thread, and the kept one would be removed.</summary>
+    /// <summary>.NET keeps trying other sizes. A loop would take each added thread, and the kept one would be removed.</summary>
     private void FixSize(int threads)
     {
         ThreadPool.GetMaxThreads(out var maximum, out _);

@@ -60,7 +60,7 @@ internal sealed class StarvationRule
 
     private static int Doubled(int threads) => Math.Min(threads + Math.Max(threads, StepMin), ThreadsMax);
 
-    /// <summary>A loop always has one item waiting. Further ones lie in the queues of busy threads, where the kept one does not look.</summary>
+    /// <summary>A loop always has one item waiting. Others lie in the queues of busy threads, where the kept one never looks.</summary>
     private bool NeedsThief(PoolSample sample, long completed)
         => (sample.Left > 1 && completed >= KeeperItemsMin) || _kept % SamplesForThread == 0;
 

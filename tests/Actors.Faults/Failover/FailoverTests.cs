@@ -2,7 +2,7 @@ using Actors.Faults.Robustness;
 
 namespace Actors.Faults.Failover;
 
-/// <summary>Both hostings with default settings, under calls of every pillar, calls that wait, and calls of the application's grain.</summary>
+/// <summary>Both hostings with default settings, under calls to every pillar and to the application's grain.</summary>
 public sealed class FailoverTests
 {
     [Fact]

@@ -14,7 +14,8 @@ public sealed class DeactivatedLockTests
     public async Task A_poll_ends_when_Orleans_deactivates_its_lock_and_does_not_hold_up_other_calls()
     {
         var contexts = new ContextNote();
-        await using var host = await ActorsTestHost.StartAsync(silo: silo => silo.Services.AddSingleton<IIncomingGrainCallFilter>(contexts));
+        await using var host = await ActorsTestHost.StartAsync(
+            silo: silo => silo.Services.AddSingleton<IIncomingGrainCallFilter>(contexts));
         var grain = host.Grains.GetRecordGrain<ILockGrain>(GrainTypes.Lock, "report");
         Assert.IsType<LockReply.Granted>(await grain.AcquireAsync(new AcquireLock { RequestId = "first", Owner = "a" }, Cancel));
         var poll = grain.AcquireAsync(new AcquireLock { RequestId = "second", Owner = "b", Wait = TimeSpan.FromSeconds(5) }, Cancel);
