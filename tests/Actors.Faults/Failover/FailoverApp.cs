@@ -9,10 +9,11 @@ using Microsoft.Extensions.Configuration;
 namespace Actors.Faults.Failover;
 
 /// <summary>A grain of the application's own.</summary>
+[Alias("Actors.Faults.Failover.ITillGrain")]
 public interface ITillGrain : IGrainWithStringKey
 {
     /// <summary>Adds one to the till's account after a while, and returns the balance.</summary>
-    [Repeatable]
+    [Alias("Add"), Repeatable]
     Task<long> AddAsync(TimeSpan after);
 }
 

@@ -6,6 +6,7 @@ using Orleans.Configuration;
 
 namespace Actors.Manual.Tests.Operations;
 
+#pragma warning disable ORLEANS0010 // Aliases are optional, and the manual leaves them out.
 public interface ITillGrain : IGrainWithStringKey
 {
     [Repeatable]
@@ -21,6 +22,8 @@ public sealed class Till
     [Id(1)]
     public long Total { get; set; }
 }
+
+#pragma warning restore ORLEANS0010
 
 public sealed class TillGrain([PersistentState("till")] IPersistentState<Till> till) : Grain, ITillGrain
 {

@@ -193,14 +193,16 @@ public sealed class RepeatableTests(RepeatableTests.Node node) : IClassFixture<R
     }
 }
 
+[Alias("Actors.Tests.Calls.IScriptedGrain")]
 internal interface IScriptedGrain : IGrainWithGuidKey
 {
-    [Repeatable, ResponseTimeout("00:01:00")]
+    [Alias("Sum"), Repeatable, ResponseTimeout("00:01:00")]
     Task<int> SumAsync(List<int> numbers, CancellationToken cancellationToken);
 
-    [Repeatable]
+    [Alias("Relay"), Repeatable]
     ValueTask RelayAsync(Guid other);
 
+    [Alias("Plain")]
     Task PlainAsync();
 }
 
