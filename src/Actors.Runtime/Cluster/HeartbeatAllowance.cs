@@ -9,7 +9,7 @@ namespace Actors.Cluster;
 /// Lets a silo miss only a few heartbeats once all silos have Actors. Until then, the rarer heartbeats of the others must count as regular.
 /// See "The defaults of both hostings" in Actors.Clustering/README.md.
 /// </summary>
-/// <param name="options">Orleans reads the limit anew each time, from this instance.</param>
+/// <param name="options">Orleans reads the limit each time, from this instance.</param>
 /// <param name="monitor">Its probes read it from this one.</param>
 /// <param name="others">Knows who has Actors.</param>
 /// <param name="logger">Gets failures.</param>

@@ -6,7 +6,7 @@ namespace Actors.Testing.Crashes;
 /// <summary>Thaws a frozen silo when it is disposed.</summary>
 internal sealed class SiloFreeze(InProcessTestCluster cluster, InProcessSiloHandle silo, GatedHost host) : IAsyncDisposable
 {
-    /// <summary>How long a thawed silo may go on before it is told that it is dead. It usually finds that out at once.</summary>
+    /// <summary>How long a thawed silo may run before it is notified of its death. It usually finds that out at once.</summary>
     private static readonly TimeSpan Afterlife = TimeSpan.FromSeconds(5);
 
     private readonly IMembershipTable _table = host.Services.GetRequiredService<IMembershipTable>();

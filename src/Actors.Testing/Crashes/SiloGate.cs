@@ -1,6 +1,6 @@
 namespace Actors.Testing.Crashes;
 
-/// <summary>All that enters or leaves one silo passes here. A freeze holds it up, and a crash refuses it for ever.</summary>
+/// <summary>All that enters or leaves one silo passes here. A freeze holds it up, and a crash refuses it permanently.</summary>
 internal sealed class SiloGate
 {
     private static readonly Task<bool> Open = Task.FromResult(true);

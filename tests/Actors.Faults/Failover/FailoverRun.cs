@@ -10,10 +10,10 @@ public enum SiloFault
     /// <summary><c>kill -9</c>.</summary>
     Kill,
 
-    /// <summary>Its wire is cut, so nobody is told that its connections have ended.</summary>
+    /// <summary>Its wire is cut, so its connections end without notice.</summary>
     Lose,
 
-    /// <summary>SIGSTOP, for ever.</summary>
+    /// <summary>SIGSTOP, without SIGCONT.</summary>
     Freeze,
 
     /// <summary>SIGTERM and a new start, as in a rolling restart.</summary>

@@ -67,7 +67,7 @@ internal sealed class TestNetwork
     /// <summary>Breaks the connections that one has opened to the other, and only the one is told. It takes a kernel that can (<c>ss -K</c>).</summary>
     internal static Task BreakAsync(ServerPlace from, ServerPlace to) => RunAsync([.. Inside(from), "ss", "--kill", "dst", to.Address]);
 
-    /// <summary>From now on the host is gone, and nobody is told.</summary>
+    /// <summary>From now on the host drops all packets, without notice.</summary>
     internal static Task UnplugAsync(ServerPlace host) => RunAsync("ip", "link", "set", WireOf(host), "nomaster");
 
     internal static Task PlugAsync(ServerPlace host) => RunAsync("ip", "link", "set", WireOf(host), "master", "wire");
