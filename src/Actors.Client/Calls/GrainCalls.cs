@@ -32,6 +32,7 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
         Once,
         Repeatable,
         Read,
+        Take,
         List,
         Method,
     }
@@ -134,6 +135,10 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
         return count.Refusal is { } refusal ? throw new ActorsException(refusal) : count.Count;
     }
 
+    /// <summary>Reads something that is then kept from other callers. So an attempt that is given up is always cancelled.</summary>
+    internal Task<T> TakeAsync<T>(Func<CancellationToken, Task<T>> call, TimeSpan wait, CancellationToken cancellationToken)
+        => CallAsync(call, CallKind.Take, wait, cancellationToken);
+
     /// <summary>Returns how long the next poll of a wait may take: the time left, from zero to a maximum.</summary>
     internal static TimeSpan NextSlice(TimeSpan left, TimeSpan max) => TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, max.Ticks));
 
@@ -162,8 +167,9 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                 var limits = new AttemptLimits(AttemptLimit(kind, wait, timeouts), Remaining(), loss);
 
                 // Nearly every call succeeds at the first attempt, which therefore does not pay for a token of its own. But one that waits
-                // must not go on without its caller: it could take events that nobody receives.
-                return await AttemptAsync(call, isCancelledAtEnd: attempt > 0 || waits, limits, cancellationToken).ConfigureAwait(false);
+                // or takes must not go on without its caller.
+                var isCancelledAtEnd = attempt > 0 || waits || kind == CallKind.Take;
+                return await AttemptAsync(call, isCancelledAtEnd, limits, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception exception) when (IsUnknown(exception) || CallFaults.NothingHappened(exception) || CallFaults.NotNow(exception))
             {
@@ -181,11 +187,11 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                 }
 
                 // A poll has its own response timeout, which Orleans does not extend for a debugger.
-                if (exception is TimeoutException && waits && kind != CallKind.Method && IsDebugged()) started = time.GetTimestamp();
+                var isPoll = waits && kind != CallKind.Method;
+                var isHeldByDebugger = isPoll && exception is TimeoutException && IsDebugged();
+                if (isHeldByDebugger) started = time.GetTimestamp();
                 unanswered |= IsUnknown(exception);
-                var retries = CallFaults.NothingHappened(exception)
-                    || (CallFaults.NotNow(exception) && (waits || unanswered))
-                    || (IsUnknown(exception) && kind != CallKind.Once);
+                var retries = MayRetry(exception);
 
                 // An attempt that has waited needs no further delay. A method of the application's can throw a timeout at once.
                 var hasWaited = loss.IsCancellationRequested || (exception is TimeoutException && kind != CallKind.Method);
@@ -194,7 +200,7 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                 {
                     // Without time left the outcome counts as unknown: an earlier call of the same request, such as a poll of a lock's queue, may
                     // still take effect.
-                    var unknown = (unanswered || retries) && kind is not (CallKind.Read or CallKind.List);
+                    var unknown = (unanswered || retries) && kind is not (CallKind.Read or CallKind.Take or CallKind.List);
                     var refusal = kind == CallKind.Method ? CallFaults.ExplainMethod(last) : CallFaults.Explain(last, unknown);
                     throw new ActorsException(refusal, last);
                 }
@@ -211,6 +217,13 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
 
         bool IsUnknown(Exception exception)
             => kind == CallKind.Method ? CallFaults.InterruptsMethod(exception) : CallFaults.OutcomeIsUnknown(exception);
+
+        bool MayRetry(Exception exception)
+        {
+            if (CallFaults.NothingHappened(exception)) return true;
+            if (CallFaults.NotNow(exception)) return waits || unanswered;
+            return kind != CallKind.Once;
+        }
 
         TimeSpan Remaining()
         {

@@ -49,6 +49,7 @@ public static class LeaderServiceExtensions
             provider.GetRequiredService<ILogger<LeaderServiceHost<TService>>>())
         {
             Orleans = provider.GetService<OrleansLifetime>(),
+            StandIn = provider.GetService<ProcessStandIn>(),
         });
     }
 

@@ -16,6 +16,8 @@ internal sealed partial class LeaderServiceHost<TService>(
 
     internal OrleansLifetime? Orleans { get; init; }
 
+    internal ProcessStandIn? StandIn { get; init; }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         Traces.Leave();
@@ -102,10 +104,14 @@ internal sealed partial class LeaderServiceHost<TService>(
     {
         LeaderServiceInstruments.Overran();
         LogOverran(role, handle.Candidate, handle.Term);
-        if (options.OnOverrun == OverrunAction.FailFast)
+        if (options.OnOverrun != OverrunAction.FailFast) return;
+        if (StandIn is not null && options.FailFast == ProcessEnd.Now)
         {
-            options.FailFast($"The leader service for role '{role}' was still running when '{handle.Candidate}' lost term {handle.Term}.");
+            StandIn.End();
+            return;
         }
+
+        options.FailFast($"The leader service for role '{role}' was still running when '{handle.Candidate}' lost term {handle.Term}.");
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Role '{Role}': '{Candidate}' was elected in term {Term}. Starting the service.")]

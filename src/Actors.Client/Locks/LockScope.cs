@@ -47,12 +47,15 @@ public sealed class LockScope : IDisposable
     }
 
     internal HeldLock? Share(LockClient locks, string name, ScopedCall call)
-        => _held.TryGetValue((locks, name), out var held) && held.Mode == LockMode.Exclusive && held.TryShare(call) ? held : null;
+    {
+        if (FindExclusive(locks, name) is not { } held) return null;
+        return held.TryShare(call) ? held : null;
+    }
 
     /// <summary>Refuses a wait that <see cref="Share"/> has not ended, if it would last until the waiter's own caller goes on.</summary>
     internal void RefuseWaitForCaller(LockClient locks, string name)
     {
-        if (!_held.TryGetValue((locks, name), out var held) || held.Mode != LockMode.Exclusive || !held.IsHeldByCaller()) return;
+        if (FindExclusive(locks, name)?.IsHeldByCaller() is not true) return;
         throw new ActorsException(new Refusal(
             ActorsErrorCode.Deadlock,
             $"The caller of this task holds the lock '{name}', and a parallel task has entered it again. Run the tasks in turn."));
@@ -63,4 +66,7 @@ public sealed class LockScope : IDisposable
         held.BeginSharing(call);
         _held[(locks, held.Name)] = held;
     }
+
+    private HeldLock? FindExclusive(LockClient locks, string name)
+        => _held.GetValueOrDefault((locks, name)) is { Mode: LockMode.Exclusive } held ? held : null;
 }

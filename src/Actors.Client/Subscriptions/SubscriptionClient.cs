@@ -79,7 +79,8 @@ public sealed class SubscriptionClient
         while (true)
         {
             var slice = GrainCalls.NextSlice(wait - _time.GetElapsedTime(started), Slice);
-            var pulled = await _calls.ReadAsync(attempt => grain.TakeAsync(new TakeEvents(max, slice), attempt), cancellationToken, slice).ConfigureAwait(false);
+            var pulled = await _calls.TakeAsync(attempt => grain.TakeAsync(new TakeEvents(max, slice), attempt), slice, cancellationToken)
+                .ConfigureAwait(false);
             if (pulled.Refusal is { } refusal) throw new ActorsException(refusal);
             if (!pulled.Events.IsEmpty || slice < Slice) return pulled.Events;
         }

@@ -28,7 +28,9 @@ internal sealed class OtherSilos(IServiceProvider services, ILocalSiloDetails lo
     /// <summary>Whether an active silo has answered with its metadata.</summary>
     internal bool IsAnyActive() => ListActive().Any();
 
-    internal bool AllHaveActors() => Members().Where(member => member.Status == SiloStatus.Active).All(HasActors);
+    /// <summary>Whether the metadata of all active silos has arrived, and has this value.</summary>
+    internal bool AllHaveItem(string name, string value)
+        => Members().Where(member => member.Status == SiloStatus.Active).All(member => MetadataOf(member).Contains(name, value));
 
     /// <summary>Lists the active silos that have answered with their metadata.</summary>
     internal IEnumerable<SiloAddress> ListActive()

@@ -39,8 +39,7 @@ internal sealed class EntityGrain(
         ? indexes.RecordTypeOf(Key.Kind) with { OwnerOf = _ => null }
         : indexes.RecordTypeOf(Key.Kind);
 
-    protected override bool IsSpent
-        => Cell.Image.State is not { } state || (!state.IsLive(Cell.Now.Utc) && state.Sends is null) || !IsBusy(state);
+    protected override bool IsSpent => Cell.Image.State is not { } state || IsGone(state) || !IsBusy(state);
 
     /// <summary>Null while the entity has no sends, as most never have.</summary>
     private EntitySends? Sends
@@ -151,6 +150,8 @@ internal sealed class EntityGrain(
 
     // The time of a purge is also kept when the entity is created and deleted again.
     private static bool IsPurged(EntityState? state) => state is { State: null } && state.PurgedAt == state.UpdatedAt;
+
+    private bool IsGone(EntityState state) => !state.IsLive(Cell.Now.Utc) && state.Sends is null;
 
     private bool IsBusy(EntityState state)
         => (_calledAt is { } called && Time.GetElapsedTime(called) < BusyTime) || state.DueAt - Cell.Now.Utc <= BusyTime;

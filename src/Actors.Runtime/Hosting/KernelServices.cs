@@ -44,7 +44,11 @@ internal static class KernelServices
     {
         // The options are known only when the host is built. Orleans copies the items then, in a callback that follows this one.
         var items = SiloMetadataItems.Create();
-        silo.Services.AddOptions<SiloMetadata>().Configure<IServiceProvider>((_, provider) => ClusterSetup.AddOwnItems(items, provider));
+        silo.Services.AddOptions<SiloMetadata>().Configure<IServiceProvider>((_, provider) =>
+        {
+            ClusterSetup.AddOwnItems(items, provider);
+            HeartbeatAllowance.AddOwnItem(items, provider);
+        });
         silo.UseSiloMetadata(items);
     }
 

@@ -1,4 +1,5 @@
 using Actors.Clustering;
+using Actors.Leaders;
 using Actors.Storage;
 using Actors.Testing.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,6 +31,7 @@ internal static class GateServices
     {
         var gate = new SiloGate();
         services.AddSingleton<IOutgoingGrainCallFilter>(new GatedCalls(gate));
+        services.AddSingleton(provider => new ProcessStandIn(((GatedHost)provider.GetRequiredService<IHost>()).Crash));
         services.PostConfigure<SiloConnectionOptions>(connections =>
         {
             connections.ConfigureSiloOutboundConnection(builder => GatedConnection.AddTo(builder, gate));

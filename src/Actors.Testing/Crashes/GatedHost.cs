@@ -43,8 +43,7 @@ internal sealed class GatedHost : IHost, IAsyncDisposable
         var status = Interlocked.Exchange(ref _status, null);
         if (!Gate.IsOpen || status?.CurrentStatus == SiloStatus.Dead)
         {
-            Gate.Crash();
-            _ = _stopped.Value;
+            Crash();
             return;
         }
 
@@ -57,6 +56,13 @@ internal sealed class GatedHost : IHost, IAsyncDisposable
         {
             Faults.Remove(_address);
         }
+    }
+
+    /// <summary>Cuts the silo off, and stops it in the background.</summary>
+    internal void Crash()
+    {
+        Gate.Crash();
+        _ = _stopped.Value;
     }
 
     // The services dispose their host too, so this is called again from within.

@@ -14,11 +14,17 @@ internal sealed class SiloFreeze(InProcessTestCluster cluster, InProcessSiloHand
 
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _isDisposed, 1) != 0 || host.Gate.HasCrashed) return;
-        await host.Faults.ThawAsync(host.Gate).ConfigureAwait(false);
-        var read = await _table.ReadAllAsync(CancellationToken.None).ConfigureAwait(false);
-        if (read.TryGet(silo.SiloAddress) is { Item1.Status: not SiloStatus.Dead }) return;
+        if (Interlocked.Exchange(ref _isDisposed, 1) != 0 || !silo.IsActive) return;
+        if (!host.Gate.HasCrashed && await ThawAsync().ConfigureAwait(false)) return;
         await host.Gate.Crashed.WaitAsync(Afterlife, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await cluster.CrashSiloAsync(silo).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns whether the silo is still a member.</summary>
+    private async Task<bool> ThawAsync()
+    {
+        await host.Faults.ThawAsync(host.Gate).ConfigureAwait(false);
+        var read = await _table.ReadAllAsync(CancellationToken.None).ConfigureAwait(false);
+        return read.TryGet(silo.SiloAddress) is { Item1.Status: not SiloStatus.Dead };
     }
 }

@@ -16,6 +16,9 @@ public enum SiloFault
     /// <summary>SIGSTOP, without SIGCONT.</summary>
     Freeze,
 
+    /// <summary>SIGTERM. It shows how much of a restart's cost is not that of a cold process.</summary>
+    Stop,
+
     /// <summary>SIGTERM and a new start, as in a rolling restart.</summary>
     Restart,
 
@@ -45,7 +48,7 @@ internal sealed class FailoverRun(FailoverCluster cluster, CancellationToken can
 
         var began = Stopwatch.GetTimestamp();
         Console.WriteLine($"{DateTime.UtcNow:HH:mm:ss.fff} {fault} {victim.Place.Address}");
-        var isLost = fault is SiloFault.Kill or SiloFault.Lose or SiloFault.Freeze;
+        var isLost = fault is SiloFault.Kill or SiloFault.Lose or SiloFault.Freeze or SiloFault.Stop;
         var isBusy = fault is SiloFault.Block or SiloFault.Compute;
         await ApplyAsync(fault, victim);
         await Task.Delay(fault == SiloFault.Freeze ? Calm * 4 : Calm * 2, cancellationToken);
@@ -86,6 +89,9 @@ internal sealed class FailoverRun(FailoverCluster cluster, CancellationToken can
                 break;
             case SiloFault.Freeze:
                 await victim.FreezeAsync(cancellationToken);
+                break;
+            case SiloFault.Stop:
+                Assert.Equal(0, await victim.StopAsync(cancellationToken));
                 break;
             case SiloFault.Restart:
                 Assert.Equal(0, await victim.StopAsync(cancellationToken));

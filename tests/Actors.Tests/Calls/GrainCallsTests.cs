@@ -1,5 +1,6 @@
 using Actors.Calls;
 using Actors.Records;
+using Actors.Subscriptions;
 using Actors.Tests.Leaders;
 using Actors.Tests.Support;
 using Microsoft.Extensions.Options;
@@ -266,6 +267,18 @@ public sealed class GrainCallsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_pull_without_a_wait_is_cancelled_when_it_is_given_up()
+    {
+        var grain = new StallingPullGrain();
+        var options = Options.Create(new ActorsClientOptions { AttemptTimeout = TimeSpan.FromMilliseconds(100) });
+        var subscriptions = new SubscriptionClient(new GrainCalls(FakeGrainFactory.For(grain), options, _time.Clock), _time.Clock);
+
+        await subscriptions.PullAsync("orders", cancellationToken: Cancel);
+
+        Assert.Equal([true, false], grain.Attempts.Select(token => token.IsCancellationRequested));
+    }
+
+    [Fact]
     public async Task A_method_that_keeps_throwing_timeouts_is_repeated_with_growing_delays()
     {
         var call = _calls.InvokeMethodAsync(FailAsync, responseTimeout: TimeSpan.FromSeconds(1), Cancel);
@@ -305,4 +318,21 @@ public sealed class GrainCallsTests : IAsyncDisposable
     private static RecordFaultException Overloaded() => new(ActorsErrorCode.Overloaded, "Too much.");
 
     private Task<int> FailFirstAsync(Exception ending) => ++_attempts == 1 ? Task.FromException<int>(ending) : Task.FromResult(_attempts);
+
+    /// <summary>Never answers the first request for events.</summary>
+    private sealed class StallingPullGrain : IPullGrain
+    {
+        internal List<CancellationToken> Attempts { get; } = [];
+
+        public Task<PulledEvents> TakeAsync(TakeEvents command, CancellationToken cancellationToken)
+        {
+            Attempts.Add(cancellationToken);
+            return Attempts.Count == 1 ? new TaskCompletionSource<PulledEvents>().Task : Task.FromResult(new PulledEvents([]));
+        }
+
+        public Task<OfferReply> OfferAsync(OfferEvent command, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public Task<int> AcknowledgeAsync(AcknowledgeEvents command, CancellationToken cancellationToken)
+            => throw new NotSupportedException();
+    }
 }

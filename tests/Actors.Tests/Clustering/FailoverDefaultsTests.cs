@@ -86,16 +86,20 @@ public sealed class FailoverDefaultsTests
         Assert.Equivalent(new ClusterMembershipOptions(), MembershipOf(cluster.Silos[0]));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [SecondTier]
-    public async Task A_silo_without_Actors_does_not_look_stale_between_its_heartbeats()
+    public async Task A_silo_with_Orleans_heartbeats_does_not_look_stale_between_them(bool hasActors)
     {
-        var isPlain = false;
+        var (isPlain, rare) = (false, new ClusterMembershipOptions().IAmAliveTablePublishTimeout);
         var builder = new InProcessTestClusterBuilder(1).AddActors();
-        builder.ConfigureSilo((_, silo) => silo.Services.PostConfigure<SiloMetadata>(metadata =>
+        builder.ConfigureSilo((_, silo) =>
         {
-            if (isPlain) typeof(SiloMetadata).GetProperty(nameof(metadata.Metadata))!.SetValue(metadata, metadata.Metadata.Clear());
-        }));
+            if (!isPlain) return;
+            silo.Configure<ClusterMembershipOptions>(options => options.IAmAliveTablePublishTimeout = rare);
+            if (!hasActors) silo.Services.PostConfigure<SiloMetadata>(Clear);
+        });
         await using var cluster = builder.Build();
         await cluster.DeployAsync(Cancel);
         var membership = MembershipOf(cluster.Silos[0]);
@@ -103,12 +107,15 @@ public sealed class FailoverDefaultsTests
 
         isPlain = true;
         var plain = await cluster.StartAdditionalSiloAsync();
-        await Eventually.HoldsAsync(() => StaleAfter() > new ClusterMembershipOptions().IAmAliveTablePublishTimeout);
+        await Eventually.HoldsAsync(() => StaleAfter() > rare);
 
         await cluster.StopSiloAsync(plain, Cancel);
         await Eventually.HoldsAsync(() => StaleAfter() == TimeSpan.FromSeconds(6));
 
         TimeSpan StaleAfter() => membership.IAmAliveTablePublishTimeout * membership.NumMissedTableIAmAliveLimit;
+
+        static void Clear(SiloMetadata metadata)
+            => typeof(SiloMetadata).GetProperty(nameof(metadata.Metadata))!.SetValue(metadata, metadata.Metadata.Clear());
     }
 
     [Fact]

@@ -148,11 +148,47 @@ public sealed class SiloFreezeTests
         Assert.Empty(cluster.Silos);
     }
 
+    [Fact]
+    public async Task A_frozen_leader_that_fails_fast_ends_its_silo_and_not_the_test()
+    {
+        var release = new TaskCompletionSource();
+        await using var cluster = await FaultCluster.StartAsync(1, builder => builder.ConfigureSilo((_, silo) => silo.Services
+            .AddSingleton(new Stubborn(release.Task))
+            .AddLeaderService<Stubborn>("billing", leader =>
+            {
+                leader.Campaign = new CampaignOptions { Ttl = TimeSpan.FromSeconds(5) };
+                leader.OnOverrun = OverrunAction.FailFast;
+            })));
+        var frozen = cluster.Silos[0];
+        await frozen.ServiceProvider.GetRequiredService<Stubborn>().Began.Task.WaitAsync(Eventually.DefaultTimeout, Cancel);
+
+        await using (cluster.FreezeSilo(frozen))
+        {
+            await ((GatedHost)frozen.SiloHost).Gate.Crashed.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        }
+
+        Assert.Empty(cluster.Silos);
+        release.SetResult();
+        await ((GatedHost)frozen.SiloHost).Ended.WaitAsync(Eventually.DefaultTimeout, Cancel);
+    }
+
     /// <summary>Returns a write that is based on the present version of a counter.</summary>
     private static async Task<RecordWrite> LateWriteAsync(IRecordDatabase database)
     {
         var key = RecordKey.Create("entity/counter", "0");
         var row = (await database.ReadAsync([key], Cancel))[0].Record!;
         return new RecordWrite { Key = key, Action = WriteAction.Update, ExpectedVersion = row.Version, State = row.State };
+    }
+
+    /// <summary>Ignores its token.</summary>
+    private sealed class Stubborn(Task release) : ILeaderService
+    {
+        internal TaskCompletionSource Began { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task RunAsync(LeaderContext context, CancellationToken stopping)
+        {
+            Began.TrySetResult();
+            return release;
+        }
     }
 }
