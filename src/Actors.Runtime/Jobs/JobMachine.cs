@@ -42,6 +42,19 @@ internal static class JobMachine
         return context.Sleep(SagaHolds.MakeWay(noted), until);
     }
 
+    /// <summary>Takes the driver from a job, and stores the short delay that it has waited for in memory. Null if none lasts.</summary>
+    public static SagaDecision? StoreShortDelay(DecisionContext context)
+    {
+        var job = context.Saga!;
+        if (!job.Phase().HasDriver() || JobAttempts.NextOf(job) is not { } next) return null;
+
+        // A later time is that of a long delay which an operator has ended.
+        var left = next - context.Now.Utc;
+        if (left <= TimeSpan.Zero || left > SagaDelays.StoredMin) return null;
+        var delayed = context.Interrupt(job) with { RetryAt = next };
+        return SagaDecisions.Write(context.Image, delayed, SagaAction.None.Instance, SagaDecisions.DueAfterDelay(delayed, context.Now));
+    }
+
     /// <summary>Remembers the input of a job before an operator changes it. Other sagas stay as they are.</summary>
     public static SagaState NoteFirstInput(SagaState saga)
     {

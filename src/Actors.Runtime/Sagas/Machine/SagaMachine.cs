@@ -123,6 +123,8 @@ internal static class SagaMachine
         var phase = context.Saga.Phase();
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
 
+        if (JobMachine.StoreShortDelay(context) is { } delayed) return delayed;
+
         var (saga, plan, now) = (context.Saga!, context.Plan, context.Now);
         var isNotified = saga.AwaitsNotice() && saga.HasNews;
         var isEarly = saga.RetryAt > now.Utc && !saga.IsLate(now) && !isNotified;
@@ -163,6 +165,7 @@ internal static class SagaMachine
 
         // It has no driver, and no lease to end.
         if (context.Saga!.Job?.Place is not null) return SagaDecisions.Keep(context.Image);
+        if (JobMachine.StoreShortDelay(context) is { } delayed) return delayed;
         return SagaDecisions.Write(context.Image, context.Interrupt(context.Saga), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
