@@ -103,8 +103,8 @@ internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedD
         IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
         => PostgresReader.ReadVersionsAsync(_member.Reads, keys, cancellationToken);
 
-    public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-        => PostgresReader.ReadReceiptAsync(_member.Reads, key, requestId, cancellationToken);
+    public Task<ReceiptSnapshot> ReadReceiptsAsync(RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
+        => PostgresReader.ReadReceiptsAsync(_member.Reads, key, requestIds, cancellationToken);
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
         => _scans.ScanAloneAsync(new DueScan(slots, TimeSpan.Zero, limit), cancellationToken);

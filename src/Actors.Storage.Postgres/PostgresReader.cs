@@ -80,9 +80,10 @@ internal static class PostgresReader
         }
     }
 
-    internal static Task<ReceiptSnapshot> ReadReceiptAsync(
-        GuardedSource source, RecordKey key, string requestId, CancellationToken cancellationToken)
+    internal static Task<ReceiptSnapshot> ReadReceiptsAsync(
+        GuardedSource source, RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
     {
+        var requests = requestIds.Distinct().ToDictionary(requestId => ReceiptId.Of(key, requestId));
         return source.QueryAsync(Compose, ReadAsync, cancellationToken);
 
         NpgsqlBatchCommand[] Compose(DatabaseLayout? layout)
@@ -90,17 +91,24 @@ internal static class PostgresReader
 
         NpgsqlBatchCommand Query() => Sql.Command(
             $"""
-            select x.body_hash, x.reply, r.version from (values (1)) as one
+            select x.body_hash, x.reply, r.version, x.id from (values (1)) as one
             left join actors.receipt x on x.id = any ($1) and {Attachments.IsLive}
             left join actors.record r on r.kind = $2 and r.key = $3
             """,
-            Sql.Ids([ReceiptId.Of(key, requestId)]), Sql.Text(key.Kind), Sql.Text(key.Key));
+            Sql.Ids([.. requests.Keys]), Sql.Text(key.Kind), Sql.Text(key.Key));
 
         async Task<ReceiptSnapshot> ReadAsync(NpgsqlDataReader reader, DatabaseLayout? layout)
         {
-            await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-            var receipt = reader.IsDBNull(0) ? null : new StoredReceipt(requestId, reader.GetGuid(0), reader.GetString(1));
-            return new ReceiptSnapshot(receipt, reader.IsDBNull(2) ? 0 : reader.GetInt64(2));
+            List<StoredReceipt> receipts = [];
+            var version = 0L;
+            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
+            {
+                version = reader.IsDBNull(2) ? 0 : reader.GetInt64(2);
+                if (reader.IsDBNull(0)) continue;
+                receipts.Add(new StoredReceipt(requests[reader.GetGuid(3)], reader.GetGuid(0), reader.GetString(1)));
+            }
+
+            return new ReceiptSnapshot(receipts, version);
         }
     }
 

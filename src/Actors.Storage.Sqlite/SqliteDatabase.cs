@@ -64,8 +64,8 @@ internal sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider 
     public Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
         => Open.Reader.RunAsync(session => SqliteReader.Read(session, keys, _clock.GetUtcNow()), cancellationToken);
 
-    public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-        => Open.Reader.RunAsync(session => SqliteReader.ReadReceipt(session, key, requestId, _clock.GetUtcNow()), cancellationToken);
+    public Task<ReceiptSnapshot> ReadReceiptsAsync(RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
+        => Open.Reader.RunAsync(session => SqliteReader.ReadReceipts(session, key, requestIds, _clock.GetUtcNow()), cancellationToken);
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
         => ((IStoreDriver)this).ScanAheadAsync(slots, TimeSpan.Zero, limit, cancellationToken);

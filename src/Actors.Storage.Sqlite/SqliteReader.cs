@@ -15,9 +15,9 @@ internal static class SqliteReader
             return snapshots;
         });
 
-    internal static ReceiptSnapshot ReadReceipt(SqliteSession session, RecordKey key, string requestId, DateTimeOffset now)
+    internal static ReceiptSnapshot ReadReceipts(SqliteSession session, RecordKey key, IReadOnlyList<string> requestIds, DateTimeOffset now)
         => session.Snapshot(() => new ReceiptSnapshot(
-            Receipt(session, key, requestId, now),
+            [.. requestIds.Select(id => Receipt(session, key, id, now)).OfType<StoredReceipt>()],
             (long?)session.Scalar("select version from record where kind = $1 and key = $2", key.Kind, key.Key) ?? 0));
 
     internal static StoredReceipt? Receipt(SqliteSession session, RecordKey key, string requestId, DateTimeOffset now)

@@ -44,8 +44,8 @@ internal interface IRecordDatabase : IAsyncDisposable
     /// <summary>Reads many keys in one round trip. Returns the results in order.</summary>
     Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken);
 
-    /// <summary>Reads a receipt. Expired receipts are ignored.</summary>
-    Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken);
+    /// <summary>Reads receipts of one record in one round trip. Expired receipts are ignored.</summary>
+    Task<ReceiptSnapshot> ReadReceiptsAsync(RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the records of these slots that are due by the database's clock, earliest first, at most <paramref name="limit"/>.

@@ -15,10 +15,14 @@ internal readonly record struct RecordSnapshot(StoredRecord? Record, long Floor,
 }
 
 /// <summary>
-/// A receipt, if there is one, and the version of its record at the same moment (0 if there is none). So a refusal can be checked
+/// The receipts that were found, and the version of their record at the same moment (0 if there is none). So a refusal can be checked
 /// against the stored state in the same round trip.
 /// </summary>
-internal readonly record struct ReceiptSnapshot(StoredReceipt? Receipt, long Version);
+internal readonly record struct ReceiptSnapshot(IReadOnlyList<StoredReceipt> Receipts, long Version)
+{
+    /// <summary>The result of a look-up of one request.</summary>
+    public StoredReceipt? Receipt => Receipts.SingleOrDefault();
+}
 
 /// <summary>A stored record. All times are by the database's clock.</summary>
 internal sealed record StoredRecord

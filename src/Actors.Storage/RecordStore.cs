@@ -133,13 +133,18 @@ internal sealed class RecordStore : IAsyncDisposable
         => _router.AskOwnerAsync(key, database => _readers[database].ReadVersionAsync(key, cancellationToken), cancellationToken);
 
     /// <summary>Reads a receipt, and the version of the record at the same moment.</summary>
-    public async Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+    public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+        => ReadReceiptsAsync(key, [requestId], cancellationToken);
+
+    /// <summary>Reads the receipts of several requests in one round trip.</summary>
+    internal async Task<ReceiptSnapshot> ReadReceiptsAsync(
+        RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
     {
         var read = await _router.AskOwnerAsync(key, AskAsync, cancellationToken).ConfigureAwait(false);
-        return read.Receipt is { } receipt ? read with { Receipt = ReceiptMarks.Remove(key, _cipher.Decrypt(key, receipt)) } : read;
+        return read with { Receipts = [.. read.Receipts.Select(receipt => ReceiptMarks.Remove(key, _cipher.Decrypt(key, receipt)))] };
 
         Task<ReceiptSnapshot> AskAsync(int i)
-            => _receipts[i].AskAsync(() => _databases[i].ReadReceiptAsync(key, requestId, cancellationToken));
+            => _receipts[i].AskAsync(() => _databases[i].ReadReceiptsAsync(key, requestIds, cancellationToken));
     }
 
     /// <summary>Returns one task for each database, so that one that is down does not delay the due records of the others.</summary>

@@ -38,8 +38,12 @@ internal class StoreRecords(RecordStore store) : StoreService(store)
     internal virtual Task<VersionSnapshot> ReadVersionAsync(RecordKey key, CancellationToken cancellationToken)
         => Store.ReadVersionAsync(key, cancellationToken);
 
-    internal virtual Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-        => Store.ReadReceiptAsync(key, requestId, cancellationToken);
+    internal Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+        => ReadReceiptsAsync(key, [requestId], cancellationToken);
+
+    internal virtual Task<ReceiptSnapshot> ReadReceiptsAsync(
+        RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
+        => Store.ReadReceiptsAsync(key, requestIds, cancellationToken);
 }
 
 /// <summary>Finds records.</summary>

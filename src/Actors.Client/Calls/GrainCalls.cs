@@ -20,8 +20,8 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
     private const int AttemptTimeoutsAfterWait = 3;
     private const int AttemptTimeoutsWhenLate = 4;
 
-    private const string OtherVersion = "The silos use a version of Actors that is incompatible with this process. "
-        + "Use the same version of its packages in both. In an upgrade, update the silos first.";
+    private const string OtherVersion = "A silo lacks Actors, or has a version of it that is incompatible with this process. "
+        + "Use the same version of its packages in all. In an upgrade, update the silos first.";
 
     private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(300));
 

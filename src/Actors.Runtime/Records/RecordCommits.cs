@@ -278,13 +278,10 @@ internal sealed class RecordCommits<TState>(
     /// </summary>
     private async Task<bool> DropReplayedAsync(List<PendingCommand<TState>> batch)
     {
-        var receipts = new Dictionary<PendingCommand<TState>, StoredReceipt>();
+        Dictionary<PendingCommand<TState>, StoredReceipt> receipts;
         try
         {
-            foreach (var command in batch.Where(command => command.Writes))
-            {
-                if (await FindReceiptAsync(command) is { } receipt) receipts.Add(command, receipt);
-            }
+            receipts = await FindReceiptsAsync(batch.FindAll(command => command.Writes));
         }
         catch (StoreOverloadedException exception)
         {
@@ -305,14 +302,18 @@ internal sealed class RecordCommits<TState>(
         return true;
     }
 
-    private async Task<StoredReceipt?> FindReceiptAsync(PendingCommand<TState> command)
+    /// <summary>In one round trip. With one for each command, the callers of a hot record would repeat faster than it answers.</summary>
+    private async Task<Dictionary<PendingCommand<TState>, StoredReceipt>> FindReceiptsAsync(List<PendingCommand<TState>> commands)
     {
-        foreach (var id in command.RequestIds)
+        string[] ids = [.. commands.SelectMany(command => command.RequestIds).Distinct()];
+        var stored = (await store.ReadReceiptsAsync(key, ids, CancellationToken.None)).Receipts.ToDictionary(receipt => receipt.RequestId);
+        Dictionary<PendingCommand<TState>, StoredReceipt> found = [];
+        foreach (var command in commands)
         {
-            if ((await store.ReadReceiptAsync(key, id, CancellationToken.None)).Receipt is { } receipt) return receipt;
+            if (command.RequestIds.FirstOrDefault(stored.ContainsKey) is { } id) found.Add(command, stored[id]);
         }
 
-        return null;
+        return found;
     }
 
     private void ApplyAgain(bool oneByOne)

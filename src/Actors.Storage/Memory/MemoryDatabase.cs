@@ -63,9 +63,9 @@ internal sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
         }
     }
 
-    public Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+    public Task<ReceiptSnapshot> ReadReceiptsAsync(RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
     {
-        lock (_gate) return Task.FromResult(_tables.ReadReceipt(key, requestId, _clock.GetUtcNow()));
+        lock (_gate) return Task.FromResult(_tables.ReadReceipts(key, requestIds, _clock.GetUtcNow()));
     }
 
     public Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)

@@ -65,8 +65,8 @@ internal sealed class MemoryTables
     internal RecordSnapshot Read(RecordKey key, DateTimeOffset now)
         => _records.TryGetValue(key, out var record) ? new RecordSnapshot(record, 0, now) : new RecordSnapshot(null, FloorOf(key), now);
 
-    internal ReceiptSnapshot ReadReceipt(RecordKey key, string requestId, DateTimeOffset now)
-        => new(Find(key, requestId, now), _records.GetValueOrDefault(key)?.Version ?? 0);
+    internal ReceiptSnapshot ReadReceipts(RecordKey key, IReadOnlyList<string> requestIds, DateTimeOffset now)
+        => new([.. requestIds.Select(id => Find(key, id, now)).OfType<StoredReceipt>()], _records.GetValueOrDefault(key)?.Version ?? 0);
 
     internal IEnumerable<DueRecord> Due(SlotRange slots, DateTimeOffset now, TimeSpan ahead) => _due
         .TakeWhile(due => due.DueAt <= now + ahead)

@@ -37,8 +37,9 @@ internal abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDataba
     public virtual Task<IReadOnlyList<RecordSnapshot>> ReadAsync(IReadOnlyList<RecordKey> keys, CancellationToken cancellationToken)
         => Inner.ReadAsync(keys, cancellationToken);
 
-    public virtual Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-        => Inner.ReadReceiptAsync(key, requestId, cancellationToken);
+    public virtual Task<ReceiptSnapshot> ReadReceiptsAsync(
+        RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
+        => Inner.ReadReceiptsAsync(key, requestIds, cancellationToken);
 
     public virtual Task<IReadOnlyList<DueRecord>> ScanDueAsync(SlotRange slots, int limit, CancellationToken cancellationToken)
         => Inner.ScanDueAsync(slots, limit, cancellationToken);

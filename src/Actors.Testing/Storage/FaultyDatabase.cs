@@ -27,9 +27,10 @@ internal sealed class FaultyDatabase(IRecordDatabase inner, TimeProvider time) :
         return fault == CommitFault.ThrowAfter ? throw new IOException("Injected: the acknowledgement was lost.") : results;
     }
 
-    public override async Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
+    public override async Task<ReceiptSnapshot> ReadReceiptsAsync(
+        RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
     {
-        var snapshot = await Inner.ReadReceiptAsync(key, requestId, cancellationToken).ConfigureAwait(false);
+        var snapshot = await Inner.ReadReceiptsAsync(key, requestIds, cancellationToken).ConfigureAwait(false);
         await OnReceiptRead(key).ConfigureAwait(false);
         return snapshot;
     }

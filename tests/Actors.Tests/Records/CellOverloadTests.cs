@@ -73,6 +73,25 @@ public sealed class CellOverloadTests : IAsyncDisposable
         Assert.Equal(2, await cell.AddAsync(1, "other"));
     }
 
+    [Fact]
+    public async Task Repeats_among_many_waiting_commands_cost_one_look_up()
+    {
+        var cell = await ActivateAsync("repeated");
+        await cell.AddAsync(1, "first");
+        await cell.AddAsync(1, "second");
+        _database.Hold();
+        var sent = cell.AddAsync(1);
+        await _database.WaitForAskedAsync(1);
+        string[] requests = ["new", "second", "newer", "first", "newest"];
+        var waiting = requests.Select(request => cell.AddAsync(1, request)).ToList();
+        await cell.VersionAsync();
+
+        _database.LetGo();
+
+        Assert.Equal(new long[] { 3, 4, 2, 5, 1, 6 }, await Task.WhenAll([sent, .. waiting]));
+        Assert.Equal(1, _database.LookUps);
+    }
+
     /// <summary>Leaves no room in the store: one row is with the database, and the one that may wait waits.</summary>
     private async Task<(Task<long> Sent, Task<long> Waiting)> FillAsync()
     {

@@ -19,8 +19,9 @@ internal static class CrashCheck
             Assert.Equal(expected, events[key].Select(item => (item.Version, item.Type)));
             if (record is null) continue;
             Assert.Equal((CrashWriter.Event(version), $"t{version % 3}"), (record.State, Assert.Single(record.Tags)));
-            Assert.Equal(CrashWriter.Event(version), (await database.ReadReceiptAsync(key, CrashWriter.Request(version), cancellationToken)).Receipt!.Reply);
-            Assert.Null((await database.ReadReceiptAsync(key, CrashWriter.Request(version + 1), cancellationToken)).Receipt);
+            string[] requests = [CrashWriter.Request(version), CrashWriter.Request(version + 1)];
+            var read = await database.ReadReceiptsAsync(key, requests, cancellationToken);
+            Assert.Equal(CrashWriter.Event(version), Assert.Single(read.Receipts).Reply);
             Assert.Equal(1, await database.CountAsync(new RecordQuery { Kind = key.Kind, Tag = record.Tags[0], KeyPrefix = key.Key }, cancellationToken));
         }
     }

@@ -167,8 +167,9 @@ public sealed partial class PostgresDatabaseTests(SharedPostgres postgres) : Rec
                 versions[row.Record.Key] = version;
             }
 
-            Assert.Equal(versions[writes[0]] > 1, (await Database.ReadReceiptAsync(writes[0], $"r{versions[writes[0]]}", Cancel)).Receipt is not null);
-            Assert.Null((await Database.ReadReceiptAsync(writes[0], $"r{versions[writes[0]] + 1}", Cancel)).Receipt);
+            var last = await Database.ReadReceiptsAsync(writes[0], [$"r{versions[writes[0]]}"], Cancel);
+            Assert.Equal(versions[writes[0]] > 1, last.Receipt is not null);
+            Assert.Null((await Database.ReadReceiptsAsync(writes[0], [$"r{versions[writes[0]] + 1}"], Cancel)).Receipt);
         }
 
         Assert.True(unknown > 0, "no kill met a commit");

@@ -137,9 +137,21 @@ public abstract partial class RecordDatabaseSpec
         Assert.Equal(WriteResult.ReceiptExists, await Store.CommitAsync(Insert(key) with { Receipts = [Receipt("r1")] }));
         Assert.Equal(WriteResult.ReceiptExists, await Store.CommitAsync(Delete(key, 1) with { Receipts = [Receipt("r1")] }));
         var read = await Store.ReadReceiptAsync(key, "r1", Cancel);
-        Assert.Equal(new ReceiptSnapshot(new StoredReceipt("r1", Receipt("").BodyHash, "\"first\""), 1), read);
+        Assert.Equal((new StoredReceipt("r1", Receipt("").BodyHash, "\"first\""), 1), (read.Receipt, read.Version));
         Assert.Null((await Store.ReadReceiptAsync(key, "r2", Cancel)).Receipt);
         Assert.Null((await Store.ReadReceiptAsync(Key("b"), "r1", Cancel)).Receipt);
+    }
+
+    [Fact]
+    public async Task One_look_up_finds_the_receipts_of_many_requests()
+    {
+        var key = Key("a");
+        await CommitAsync(Insert(key) with { Receipts = [Receipt("r1", "1"), Receipt("r700", "700"), Receipt("other")] });
+
+        var read = await Store.ReadReceiptsAsync(key, [.. Enumerable.Range(0, 2000).Select(i => $"r{i}")], Cancel);
+
+        Assert.Equal([("r1", "1"), ("r700", "700")], read.Receipts.Select(receipt => (receipt.RequestId, receipt.Reply)).Order());
+        Assert.Equal(1, read.Version);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class SecretCipherTests
         var stored = (await database.ReadFeedAsync(default, new FeedFilter(), 1, Cancel)).Events[0];
         Assert.StartsWith(SecretCipher.Prefix, stored.Metadata, StringComparison.Ordinal);
         Assert.Equal(new StoredReceipt("r", hash, Json), (await after.ReadReceiptAsync(key, "r", Cancel)).Receipt);
-        Assert.NotEqual(hash, (await database.ReadReceiptAsync(key, "r", Cancel)).Receipt!.BodyHash);
+        Assert.NotEqual(hash, (await database.ReadReceiptsAsync(key, ["r"], Cancel)).Receipt!.BodyHash);
         await Assert.ThrowsAsync<CryptographicException>(() => keyless.ReadAsync(key, Cancel));
 
         // Somebody copies the stored text into a record of their own.

@@ -43,7 +43,7 @@ public sealed class SetClockTests : IDisposable
 
         _time.Advance(TimeSpan.FromMinutes(10));
         await database.PurgeAsync(TimeSpan.FromDays(7), Cancel);
-        Assert.NotNull((await database.ReadReceiptAsync(Key, "first", Cancel)).Receipt);
+        Assert.NotNull((await database.ReadReceiptsAsync(Key, ["first"], Cancel)).Receipt);
     }
 
     [Fact]

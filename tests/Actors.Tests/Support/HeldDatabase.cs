@@ -9,12 +9,16 @@ internal sealed class HeldDatabase() : DatabaseDecorator(new MemoryDatabase(Time
 {
     private TaskCompletionSource _gate = Opened();
     private int _asked;
+    private int _lookUps;
 
     /// <summary>How many batches and queries have been asked for since it was last held.</summary>
     internal int Asked => Volatile.Read(ref _asked);
 
     /// <summary>Whether receipts cannot be read, as in a store with too many look-ups.</summary>
     internal bool RefusesReceipts { get; set; }
+
+    /// <summary>How often receipts have been read.</summary>
+    internal int LookUps => Volatile.Read(ref _lookUps);
 
     internal void Hold()
     {
@@ -47,8 +51,13 @@ internal sealed class HeldDatabase() : DatabaseDecorator(new MemoryDatabase(Time
         return await Inner.ListAsync(query, cancellationToken);
     }
 
-    public override Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-        => RefusesReceipts ? throw new StoreOverloadedException("Too many.") : Inner.ReadReceiptAsync(key, requestId, cancellationToken);
+    public override Task<ReceiptSnapshot> ReadReceiptsAsync(
+        RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
+    {
+        if (RefusesReceipts) throw new StoreOverloadedException("Too many.");
+        Interlocked.Increment(ref _lookUps);
+        return Inner.ReadReceiptsAsync(key, requestIds, cancellationToken);
+    }
 
     private Task PassAsync()
     {

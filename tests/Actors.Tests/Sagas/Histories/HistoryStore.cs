@@ -28,8 +28,11 @@ internal sealed class HistoryStore(HistoryLoop loop, Transcript transcript)
     internal Task<RecordSnapshot> ReadAsync(RecordKey key)
         => Task.FromResult(new RecordSnapshot(Now.Rows.GetValueOrDefault(key), Floor: 0, loop.GetUtcNow()));
 
-    internal Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId)
-        => Task.FromResult(new ReceiptSnapshot(Now.Receipts.GetValueOrDefault((key, requestId)), VersionOf(key)));
+    internal Task<ReceiptSnapshot> ReadReceiptsAsync(RecordKey key, IReadOnlyList<string> requestIds)
+    {
+        var found = requestIds.Select(id => Now.Receipts.GetValueOrDefault((key, id))).OfType<StoredReceipt>();
+        return Task.FromResult(new ReceiptSnapshot([.. found], VersionOf(key)));
+    }
 
     internal SagaState Read(RecordKey key) => SagaState.Type.Read(Now.Rows[key]);
 
@@ -103,7 +106,8 @@ internal sealed class HistoryStore(HistoryLoop loop, Transcript transcript)
         internal override async Task<VersionSnapshot> ReadVersionAsync(RecordKey key, CancellationToken cancellationToken)
             => VersionSnapshot.Of(await store.ReadAsync(key));
 
-        internal override Task<ReceiptSnapshot> ReadReceiptAsync(RecordKey key, string requestId, CancellationToken cancellationToken)
-            => store.ReadReceiptAsync(key, requestId);
+        internal override Task<ReceiptSnapshot> ReadReceiptsAsync(
+            RecordKey key, IReadOnlyList<string> requestIds, CancellationToken cancellationToken)
+            => store.ReadReceiptsAsync(key, requestIds);
     }
 }
