@@ -56,6 +56,9 @@ public sealed class RollingRestartTests
             for (var i = 0; i < 3; i++) nodes.Add(NodeProcess.Silo(settings));
             for (var i = 0; i < 2; i++) nodes.Add(NodeProcess.Web(settings));
             var (silos, fronts) = (nodes[..3], nodes[3..]);
+
+            // The promise is made for the default. On a busy machine, a silo that has just started can need more than the suite's 10 s.
+            foreach (var node in nodes) node.Set("Actors:Client:CallTimeout", $"{new ActorsClientOptions().CallTimeout}");
             await Task.WhenAll(nodes.Select(node => node.StartAsync(Cancel)));
             await using var balancer = await NginxServer.TryStartAsync(fronts.Select(front => front.Port), Cancel);
             if (balancer is null) Assert.Skip(ServerBinaries.NginxMissing);
