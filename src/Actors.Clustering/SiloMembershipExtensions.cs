@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Actors.Clustering;
 using Actors.Hosting;
 using Actors.Security;
@@ -51,8 +49,9 @@ internal static class SiloMembershipExtensions
                 break;
             default:
                 // No other process connects to this silo, so any free ports will do. Several nodes can then run on one machine.
-                var (port, gateway) = FreePorts();
-                silo.UseLocalhostClustering(endpoints.Port ?? port, endpoints.GatewayPort ?? gateway);
+                var free = new PortReservation();
+                silo.Services.AddHostedService(_ => free);
+                silo.UseLocalhostClustering(endpoints.Port ?? free.SiloPort, endpoints.GatewayPort ?? free.GatewayPort);
                 EmbeddedTableFilter.AddTo(silo.Services);
                 break;
         }
@@ -92,20 +91,5 @@ internal static class SiloMembershipExtensions
         options.Port = SiloEndpointOptions.ReadPort(section["Port"]);
         options.GatewayPort = SiloEndpointOptions.ReadPort(section["GatewayPort"]);
         options.AllowPlain = bool.TryParse(section["AllowPlain"], out var allowed) && allowed;
-    }
-
-    private static (int Silo, int Gateway) FreePorts()
-    {
-        // Keep both listeners open until both ports are known. Otherwise the system may return the same port twice.
-        using var silo = Listen();
-        using var gateway = Listen();
-        return (((IPEndPoint)silo.LocalEndpoint).Port, ((IPEndPoint)gateway.LocalEndpoint).Port);
-
-        static TcpListener Listen()
-        {
-            var listener = new TcpListener(IPAddress.Loopback, 0);
-            listener.Start();
-            return listener;
-        }
     }
 }
