@@ -70,8 +70,11 @@ internal enum OfferStatus
 /// <summary>Takes events.</summary>
 /// <param name="Max">The maximum number of events, 1 to 1,000.</param>
 /// <param name="Wait">How long to wait for the first one, 0 to 5 s.</param>
+/// <param name="Pull">The same in all attempts of one call. An attempt gets the events that earlier ones have taken.</param>
+/// <param name="Attempt">Counts from 1. The caller receives only the answer to its latest attempt.</param>
 [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.TakeEvents")]
-internal sealed record TakeEvents([property: Id(0)] int Max, [property: Id(1)] TimeSpan Wait);
+internal sealed record TakeEvents(
+    [property: Id(0)] int Max, [property: Id(1)] TimeSpan Wait, [property: Id(2)] Guid Pull, [property: Id(3)] int Attempt);
 
 /// <summary>Events that a consumer has taken.</summary>
 /// <param name="Events">The events; may be empty.</param>

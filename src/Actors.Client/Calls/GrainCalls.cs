@@ -32,7 +32,6 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
         Once,
         Repeatable,
         Read,
-        Take,
         List,
         Method,
     }
@@ -135,10 +134,6 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
         return count.Refusal is { } refusal ? throw new ActorsException(refusal) : count.Count;
     }
 
-    /// <summary>Reads something that is then kept from other callers. So an attempt that is given up is always cancelled.</summary>
-    internal Task<T> TakeAsync<T>(Func<CancellationToken, Task<T>> call, TimeSpan wait, CancellationToken cancellationToken)
-        => CallAsync(call, CallKind.Take, wait, cancellationToken);
-
     /// <summary>Returns how long the next poll of a wait may take: the time left, from zero to a maximum.</summary>
     internal static TimeSpan NextSlice(TimeSpan left, TimeSpan max) => TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, max.Ticks));
 
@@ -167,9 +162,8 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                 var limits = new AttemptLimits(AttemptLimit(kind, wait, timeouts), Remaining(), loss);
 
                 // Nearly every call succeeds at the first attempt, which therefore does not pay for a token of its own. But one that waits
-                // or takes must not go on without its caller.
-                var isCancelledAtEnd = attempt > 0 || waits || kind == CallKind.Take;
-                return await AttemptAsync(call, isCancelledAtEnd, limits, cancellationToken).ConfigureAwait(false);
+                // must not go on without its caller.
+                return await AttemptAsync(call, isCancelledAtEnd: attempt > 0 || waits, limits, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception exception) when (IsUnknown(exception) || CallFaults.NothingHappened(exception) || CallFaults.NotNow(exception))
             {
@@ -200,7 +194,7 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
                 {
                     // Without time left the outcome counts as unknown: an earlier call of the same request, such as a poll of a lock's queue, may
                     // still take effect.
-                    var unknown = (unanswered || retries) && kind is not (CallKind.Read or CallKind.Take or CallKind.List);
+                    var unknown = (unanswered || retries) && kind is not (CallKind.Read or CallKind.List);
                     var refusal = kind == CallKind.Method ? CallFaults.ExplainMethod(last) : CallFaults.Explain(last, unknown);
                     throw new ActorsException(refusal, last);
                 }

@@ -79,7 +79,9 @@ public sealed class SubscriptionClient
         while (true)
         {
             var slice = GrainCalls.NextSlice(wait - _time.GetElapsedTime(started), Slice);
-            var pulled = await _calls.TakeAsync(attempt => grain.TakeAsync(new TakeEvents(max, slice), attempt), slice, cancellationToken)
+            var (pull, attempts) = (Guid.NewGuid(), 0);
+            var pulled = await _calls.ReadAsync(
+                attempt => grain.TakeAsync(new TakeEvents(max, slice, pull, ++attempts), attempt), cancellationToken, slice)
                 .ConfigureAwait(false);
             if (pulled.Refusal is { } refusal) throw new ActorsException(refusal);
             if (!pulled.Events.IsEmpty || slice < Slice) return pulled.Events;

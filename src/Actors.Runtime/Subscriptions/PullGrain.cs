@@ -17,6 +17,7 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
     private static readonly TimeSpan Kept = TimeSpan.FromSeconds(30);
 
     private readonly OrderedDictionary<Guid, Offer> _offers = [];
+    private readonly PullAttempts _attempts = new(time);
     private TaskCompletionSource _offered = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public ActivationEnding Ending { get; } = new();
@@ -42,6 +43,7 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
     public async Task<PulledEvents> TakeAsync(TakeEvents command, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
+        _attempts.Note(command);
         while (true)
         {
             // Lanes notice a pause, a change or a deletion later than the operator's next request arrives.
@@ -50,7 +52,8 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
 
             // The events would be lost with the reply until their time is over.
             cancellationToken.ThrowIfCancellationRequested();
-            var events = state.Status == SubscriptionStatus.Active ? Take(state, command.Max) : [];
+            if (_attempts.IsOvertaken(command)) return new PulledEvents([]);
+            var events = state.Status == SubscriptionStatus.Active ? Take(state, command) : [];
             var left = Left(command.Wait, started);
             if (!events.IsEmpty || left <= TimeSpan.Zero || EndsWaits) return new PulledEvents(events);
             await WaitAsync(_offered.Task, left < WaitMax ? left : WaitMax, cancellationToken);
@@ -89,11 +92,15 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
         return new OfferReply(OfferStatus.Failed, $"The event was pulled, but not acknowledged within {timeout.TotalSeconds} s.");
     }
 
-    private ImmutableArray<FeedEvent> Take(SubscriptionState current, int max)
+    private ImmutableArray<FeedEvent> Take(SubscriptionState current, TakeEvents command)
     {
         foreach (var (id, _) in _offers.Where(one => Left(Kept, one.Value.SeenAt) < TimeSpan.Zero).ToList()) _offers.Remove(id);
-        var open = _offers.Values.Where(offer => offer.IsOpenFor(current)).Take(max).ToList();
-        foreach (var offer in open) offer.Take(time.GetTimestamp());
+        var open = _offers.Values
+            .Where(offer => offer.IsOpenFor(current, command.Pull))
+            .OrderBy(offer => offer.TakenAt is null)
+            .Take(command.Max)
+            .ToList();
+        foreach (var offer in open) offer.Take(command.Pull, time.GetTimestamp());
         return [.. open.Select(offer => offer.Event)];
     }
 
@@ -126,6 +133,8 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
 
     private sealed class Offer(OfferEvent first)
     {
+        private Guid? _takenBy;
+
         /// <summary>The last call that has offered the event.</summary>
         internal OfferEvent Command { get; set; } = first;
 
@@ -139,9 +148,10 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
 
         internal TaskCompletionSource<OfferReply> Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        internal bool IsOpenFor(SubscriptionState current)
+        internal bool IsOpenFor(SubscriptionState current, Guid pull)
         {
-            if (TakenAt is not null || Ended.Task.IsCompleted) return false;
+            if (Ended.Task.IsCompleted) return false;
+            if (_takenBy is { } taker && taker != pull) return false;
 
             // A purge or a seek begins a new epoch. The lane has not noticed it yet, and may offer contents that were erased.
             if (Command.Epoch < current.Epoch) return false;
@@ -157,10 +167,10 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
             return next.Delivery == Command.Delivery || !Ended.Task.IsCompleted;
         }
 
-        internal void Take(long now)
+        internal void Take(Guid pull, long now)
         {
-            TakenAt = now;
-            Taken.SetResult();
+            (_takenBy, TakenAt) = (pull, now);
+            Taken.TrySetResult();
         }
     }
 }

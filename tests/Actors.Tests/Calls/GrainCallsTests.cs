@@ -267,7 +267,7 @@ public sealed class GrainCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_pull_without_a_wait_is_cancelled_when_it_is_given_up()
+    public async Task The_attempts_of_a_pull_have_one_id_and_are_numbered()
     {
         var grain = new StallingPullGrain();
         var options = Options.Create(new ActorsClientOptions { AttemptTimeout = TimeSpan.FromMilliseconds(100) });
@@ -275,7 +275,8 @@ public sealed class GrainCallsTests : IAsyncDisposable
 
         await subscriptions.PullAsync("orders", cancellationToken: Cancel);
 
-        Assert.Equal([true, false], grain.Attempts.Select(token => token.IsCancellationRequested));
+        var pull = grain.Attempts[0].Pull;
+        Assert.Equal([(pull, 1), (pull, 2)], grain.Attempts.Select(take => (take.Pull, take.Attempt)));
     }
 
     [Fact]
@@ -322,11 +323,11 @@ public sealed class GrainCallsTests : IAsyncDisposable
     /// <summary>Never answers the first request for events.</summary>
     private sealed class StallingPullGrain : IPullGrain
     {
-        internal List<CancellationToken> Attempts { get; } = [];
+        internal List<TakeEvents> Attempts { get; } = [];
 
         public Task<PulledEvents> TakeAsync(TakeEvents command, CancellationToken cancellationToken)
         {
-            Attempts.Add(cancellationToken);
+            Attempts.Add(command);
             return Attempts.Count == 1 ? new TaskCompletionSource<PulledEvents>().Task : Task.FromResult(new PulledEvents([]));
         }
 

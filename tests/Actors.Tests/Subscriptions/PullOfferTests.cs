@@ -103,6 +103,34 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
         Assert.Equal(OfferStatus.Open, afterSeek.Status);
     }
 
+    [Fact]
+    public async Task The_repeat_of_a_pull_gets_the_events_whose_answer_was_lost_and_no_other_pull_does()
+    {
+        await OfferAsync("repeated");
+        var pull = Guid.NewGuid();
+        var lost = Assert.Single(await TakeAsync("repeated", pull, attempt: 1, Eventually.DefaultTimeout));
+
+        Assert.Empty(await TakeAsync("repeated", Guid.NewGuid(), attempt: 2));
+        Assert.Equal(lost.Id, Assert.Single(await TakeAsync("repeated", pull, attempt: 2)).Id);
+        Assert.Equal(1, await Subscriptions.AcknowledgeAsync("repeated", new AcknowledgeEvents([lost.Id], []), Cancel));
+    }
+
+    [Fact]
+    public async Task An_attempt_that_arrives_after_its_repeat_takes_no_events()
+    {
+        await node.SubscribeAsync("overtaken", Pull);
+        var pull = Guid.NewGuid();
+        Assert.Empty(await TakeAsync("overtaken", pull, attempt: 2));
+        await node.WriteAsync("overtaken");
+
+        Assert.Empty(await TakeAsync("overtaken", pull, attempt: 1, Eventually.DefaultTimeout));
+
+        Assert.Single(await Subscriptions.PullAsync("overtaken", 1, Eventually.DefaultTimeout, Cancel));
+    }
+
+    private async Task<IEnumerable<FeedEvent>> TakeAsync(string name, Guid pull, int attempt, TimeSpan wait = default)
+        => (await node.Host.Grains.GetGrain<IPullGrain>(name).TakeAsync(new TakeEvents(1, wait, pull, attempt), Cancel)).Events;
+
     private async Task OfferAsync(string name)
     {
         await node.SubscribeAsync(name, Pull);
