@@ -18,6 +18,9 @@ internal static class FailoverExtensions
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(2);
 
+    /// <summary>Longer than a frozen silo stays a member, and short enough to repeat a call afterwards.</summary>
+    private static readonly TimeSpan SystemResponseTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>Adds short probes, and the grace that keeps them from ending silos that are only slow.</summary>
     internal static void AddFastFailover(this IServiceCollection services)
     {
@@ -33,6 +36,9 @@ internal static class FailoverExtensions
 
         // With a lease, the distributed directory blocks the grains of a dead silo for longer than a call may take.
         services.ConfigureDefaultsOfCluster<GrainDirectoryOptions>(directory => directory.RangeLeaseDuration = TimeSpan.Zero);
+
+        // All attempts of a call wait for one request to the directory, which a closing connection can lose.
+        services.ConfigureDefaultsOfCluster<SiloMessagingOptions>(messaging => messaging.SystemResponseTimeout = SystemResponseTimeout);
     }
 
     /// <summary>Sets values that every setting of the application overrides, whether it comes earlier or later in its code.</summary>

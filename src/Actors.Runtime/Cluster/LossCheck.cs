@@ -73,7 +73,7 @@ internal sealed class DatabaseProbe(GrainId id, Silo silo, ILoggerFactory logger
 [Alias("Actors.Cluster.IDatabaseProbe")]
 internal interface IDatabaseProbe : IGrainService
 {
-    /// <summary>Returns those of the databases that are members and answer.</summary>
-    [Alias("FindAnswering")]
+    /// <summary>Returns those of the databases that are members and answer. A lost machine takes the connection's whole timeout.</summary>
+    [Alias("FindAnswering"), ResponseTimeout("00:00:30")]
     Task<string[]> FindAnsweringAsync(string[] databases, CancellationToken cancellationToken);
 }

@@ -74,6 +74,7 @@ public sealed class FailoverExamples
             membership.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(30);
         });
         silo.Configure<GrainDirectoryOptions>(directory => directory.RangeLeaseDuration = TimeSpan.FromSeconds(30));
+        silo.Configure<SiloMessagingOptions>(messaging => messaging.SystemResponseTimeout = TimeSpan.FromSeconds(30));
     }
 
     private sealed class FirstAnswerLoss : IIncomingGrainCallFilter
