@@ -1,4 +1,3 @@
-using Actors.Tests.Support;
 using Actors.Tests.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;

@@ -49,17 +49,22 @@ public sealed class JobLaneTests : IAsyncDisposable
     [SecondTier]
     public async Task Thousands_of_delayed_keys_do_not_hide_a_free_one_behind_a_backlog()
     {
-        // Only the silo's own pulls can find the jobs, because it polls once a minute.
+        // The round over all lanes comes twice a period, and must not be what finds the jobs.
         await StartAsync(job => job.Hold(x => x.Input.Tenant), silo => silo.Configuration["Actors:Sweeping:Period"] = "00:01:00");
         var later = new JobOptions { Delay = TimeSpan.FromDays(1) };
         await Parallel.ForAsync(0, 5_000, Cancel, async (user, _) => await Jobs.EnqueueAsync(new Mail($"u{user}"), later, Cancel));
         var soon = new JobOptions { Delay = TimeSpan.FromHours(1) };
         await Jobs.EnqueueManyAsync(new Mail("big"), "big", 100, soon);
         for (var tenant = 0; tenant < 10; tenant++) await Jobs.EnqueueAsync(new Mail($"small-{tenant}"), soon, Cancel);
-
+        await Jobs.PauseAsync("mail", cancellationToken: Cancel);
         await _host.AdvanceAsync(TimeSpan.FromHours(2));
 
-        await _errands.UntilBegunAsync(11);
+        var heads = await NewFinder("mail").ReadHeadsAsync(perLane: 1, isFull: name => name == "big", Cancel);
+        Assert.Equal(11, heads.Count);
+
+        // A lock that is slow to answer serves the next poll, which is a minute away.
+        await Jobs.ResumeAsync("mail", cancellationToken: Cancel);
+        await Eventually.StepAsync(() => _errands.Begun.Count >= 11, _host.Services.GetRequiredService<JobPuller>().CatchUpAsync);
         Assert.Single(_errands.Begun, id => id.StartsWith("big", StringComparison.Ordinal));
     }
 
