@@ -18,8 +18,8 @@ internal static class FailoverExtensions
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(2);
 
-    /// <summary>Longer than a frozen silo stays a member, and short enough to repeat a call afterwards.</summary>
-    private static readonly TimeSpan SystemResponseTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>Longer than a frozen silo stays a member beside its grace.</summary>
+    private static readonly TimeSpan VoteMax = TimeSpan.FromSeconds(6);
 
     /// <summary>Adds short probes, and the grace that keeps them from ending silos that are only slow.</summary>
     internal static void AddFastFailover(this IServiceCollection services)
@@ -38,7 +38,8 @@ internal static class FailoverExtensions
         services.ConfigureDefaultsOfCluster<GrainDirectoryOptions>(directory => directory.RangeLeaseDuration = TimeSpan.Zero);
 
         // All attempts of a call wait for one request to the directory, which a closing connection can lose.
-        services.ConfigureDefaultsOfCluster<SiloMessagingOptions>(messaging => messaging.SystemResponseTimeout = SystemResponseTimeout);
+        services.InsertFirst(provider => new ConfigureOptions<SiloMessagingOptions>(
+            KeepsDefaults(services, provider) ? null : messaging => messaging.SystemResponseTimeout = SystemResponseTimeoutOf(provider)));
     }
 
     /// <summary>Sets values that every setting of the application overrides, whether it comes earlier or later in its code.</summary>
@@ -70,6 +71,13 @@ internal static class FailoverExtensions
     private static void InsertFirst<TOptions>(this IServiceCollection services, Func<IServiceProvider, IConfigureOptions<TOptions>> create)
         where TOptions : class
         => services.Insert(0, ServiceDescriptor.Singleton(create));
+
+    /// <summary>It outlasts a freeze, because a registration that times out fails the calls of its grain. The vote redirects it.</summary>
+    private static TimeSpan SystemResponseTimeoutOf(IServiceProvider services)
+    {
+        TimeSpan[] graces = [services.ReadUnvalidated<FailoverOptions>().SlowSiloTimeout, new FailoverOptions().SlowSiloTimeout];
+        return graces.Max() + VoteMax;
+    }
 
     private static void ShortenProbes(ClusterMembershipOptions options)
     {

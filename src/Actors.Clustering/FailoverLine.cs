@@ -24,7 +24,8 @@ internal sealed partial class FailoverLine(
             failover.Value.SlowSiloTimeout.TotalSeconds,
             probes.TableRefreshTimeout.TotalSeconds,
             probes.IAmAliveTablePublishTimeout.TotalSeconds,
-            messaging.Value.ResponseTimeout.TotalSeconds);
+            messaging.Value.ResponseTimeout.TotalSeconds,
+            messaging.Value.SystemResponseTimeout.TotalSeconds);
         return Task.CompletedTask;
     }
 
@@ -34,7 +35,8 @@ internal sealed partial class FailoverLine(
         Level = LogLevel.Information,
         Message = "Failover: a probe times out after {MinProbeTimeout} to {MaxProbeTimeout} s, and {NumMissedProbesLimit} misses start a "
             + "vote. A slow silo gets {SlowSiloTimeout} s more. The membership table is read every {TableRefreshTimeout} s, and gets a "
-            + "heartbeat every {IAmAliveTablePublishTimeout} s. The response timeout is {ResponseTimeout} s.")]
+            + "heartbeat every {IAmAliveTablePublishTimeout} s. The response timeout is {ResponseTimeout} s, and for system calls "
+            + "{SystemResponseTimeout} s.")]
     private partial void LogValues(
         double minProbeTimeout,
         double maxProbeTimeout,
@@ -42,5 +44,6 @@ internal sealed partial class FailoverLine(
         double slowSiloTimeout,
         double tableRefreshTimeout,
         double iAmAliveTablePublishTimeout,
-        double responseTimeout);
+        double responseTimeout,
+        double systemResponseTimeout);
 }

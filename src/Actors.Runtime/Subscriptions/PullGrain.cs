@@ -16,6 +16,9 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
     /// <summary>After this time without a call, the lane has ended, and another one offers its events.</summary>
     private static readonly TimeSpan Kept = TimeSpan.FromSeconds(30);
 
+    private static readonly Refusal OlderClient = new(
+        ActorsErrorCode.InvalidRequest, "This client has an earlier release of Actors than the silos. Update its packages.");
+
     private readonly OrderedDictionary<Guid, Offer> _offers = [];
     private readonly PullAttempts _attempts = new(time);
     private TaskCompletionSource _offered = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,6 +45,7 @@ internal sealed class PullGrain(StoreRecords store, TimeProvider time, SiloEndin
 
     public async Task<PulledEvents> TakeAsync(TakeEvents command, CancellationToken cancellationToken)
     {
+        if (command.Attempt < 1) return new PulledEvents([], OlderClient);
         var started = time.GetTimestamp();
         _attempts.Note(command);
         while (true)

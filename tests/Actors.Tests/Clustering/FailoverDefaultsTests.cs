@@ -55,6 +55,20 @@ public sealed class FailoverDefaultsTests
         Assert.Equal(TimeSpan.Zero, Read<GrainDirectoryOptions>(_ => { }).RangeLeaseDuration);
     }
 
+    [Theory]
+    [InlineData(0, 12)]
+    [InlineData(6, 12)]
+    [InlineData(30, 36)]
+    public void A_system_call_outlasts_the_grace_of_a_frozen_silo(int grace, int seconds)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Configuration["Actors:Clustering:SlowSiloTimeout"] = $"{TimeSpan.FromSeconds(grace)}";
+        builder.UseOrleans(silo => silo.AddActors().UseRedisClustering("127.0.0.1:1"));
+        using var services = builder.Services.BuildServiceProvider();
+
+        Assert.Equal(seconds, services.GetRequiredService<IOptions<SiloMessagingOptions>>().Value.SystemResponseTimeout.TotalSeconds);
+    }
+
     [Fact]
     public void AddActorsServer_keeps_a_response_timeout_that_was_set_before_it()
     {

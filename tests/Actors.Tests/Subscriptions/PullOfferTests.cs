@@ -128,6 +128,14 @@ public sealed class PullOfferTests(DeliveryNode node) : IClassFixture<DeliveryNo
         Assert.Single(await Subscriptions.PullAsync("overtaken", 1, Eventually.DefaultTimeout, Cancel));
     }
 
+    [Fact]
+    public async Task A_pull_without_a_number_is_refused_instead_of_finding_nothing()
+    {
+        var pulled = await node.Host.Grains.GetGrain<IPullGrain>("any").TakeAsync(new TakeEvents(1, default, default, 0), Cancel);
+
+        Assert.Contains("Update its packages", pulled.Refusal?.Detail, StringComparison.Ordinal);
+    }
+
     private async Task<IEnumerable<FeedEvent>> TakeAsync(string name, Guid pull, int attempt, TimeSpan wait = default)
         => (await node.Host.Grains.GetGrain<IPullGrain>(name).TakeAsync(new TakeEvents(1, wait, pull, attempt), Cancel)).Events;
 
