@@ -1,20 +1,24 @@
 import { ActionDialog } from './components/action-dialog.js';
-import { Notification } from './components/feedback.js';
+import { Outage } from './components/feedback.js';
+import { useFindings } from './components/findings.js';
 import { Help } from './components/help.js';
 import { Icon, IconButton } from './components/icons.js';
-import { Search, title } from './components/search.js';
-import { Session } from './components/session.js';
-import { connection } from './lib/api.js';
-import { useData } from './lib/data.js';
-import { isLive, start } from './lib/events.js';
+import { Notification } from './components/notification.js';
+import { Search } from './components/search.js';
+import { Session, SignIn } from './components/session.js';
+import { login } from './lib/api.js';
+import { useOverview } from './lib/catalog.js';
+import { outage, useData } from './lib/data.js';
+import { followEvents, isLive } from './lib/events.js';
 import { openDialog } from './lib/keys.js';
 import { useObservable } from './lib/observable.js';
-import { useRefusal } from './lib/rights.js';
-import { link, route } from './lib/route.js';
+import { pagesFor } from './lib/pages.js';
+import { useRefusal, useRights } from './lib/rights.js';
+import { link, navigate, route } from './lib/route.js';
 import { switchTheme, theme } from './lib/theme.js';
-import { Time } from './lib/time.js';
 import { turn } from './lib/turn.js';
 import { html, render, useEffect, useRef } from './lib/ui.js';
+import { capitalize } from './lib/words.js';
 import { Cluster } from './pages/cluster.js';
 import { Entities } from './pages/entities.js';
 import { Events } from './pages/events.js';
@@ -39,35 +43,37 @@ const pages = {
   outboxes: Outboxes,
 };
 
-/** The pages of the navigation, each with the right that it needs, at least for some names. Without it, the page is left out. */
-const needs = {
-  overview: 'cluster:see:*',
-  locks: 'locks:see:*',
-  leaders: 'roles:see:*',
-  sagas: 'sagas:see:*',
-  jobs: 'sagas:see:*',
-  entities: 'entities:read:*',
-  schedules: 'schedules:see:*',
-  events: '*:read:*',
-  cluster: 'cluster:see:*',
-};
-
+/** Without a login, nothing that was read before stays on the screen. */
 function App() {
+  const wanted = useObservable(login);
+  useEffect(() => {
+    if (wanted) document.title = 'Sign in · Actors';
+  }, [wanted]);
+  return html`${wanted ? html`<${SignIn} login=${wanted} />` : html`<${Frame} />`}<${ActionDialog} /><${Notification} />`;
+}
+
+function Frame() {
   const { page, names } = useObservable(route);
-  const { isConnected } = useObservable(connection);
-  const overview = useData('/v1/overview', 5).data;
+  const listed = pagesFor(useRights());
+  const overview = useOverview().data;
+  const problems = useFindings().findings.filter(finding => finding.severity === 'problem').length;
   const alerts = {
     sagas: { count: overview?.sagas.stuck ?? 0, status: 'stuck' },
     jobs: { count: overview?.jobs?.failed ?? 0, status: 'failed' },
   };
-  const stuck = alerts.sagas.count + alerts.jobs.count;
   const main = useRef();
   const isFirst = useRef(true);
   const Page = Object.hasOwn(pages, page) && pages[page];
 
   useEffect(() => {
-    document.title = `${stuck > 0 ? `(${stuck}) ` : ''}${[...names.toReversed(), title(page), 'Actors'].join(' · ')}`;
-  }, [page, names.join('/'), stuck]);
+    document.title = `${problems > 0 ? `(${problems}) ` : ''}${[...names.toReversed(), capitalize(page), 'Actors'].join(' · ')}`;
+  }, [page, names.join('/'), problems]);
+
+  // A caller who may not see the overview begins on the first page that is of use.
+  const start = page === 'overview' && !listed.includes(page) ? listed[0] : undefined;
+  useEffect(() => {
+    if (start) navigate(link(start), { replace: true });
+  }, [start]);
 
   // The focus moves to the new page, so that screen readers read it.
   useEffect(() => {
@@ -82,14 +88,14 @@ function App() {
       <a class="brand" href=${link('overview')}><${Logo} />Actors</a>
       <button class="search-button" type="button" onClick=${() => openDialog.set('search')}>
         <${Icon} name="search" /><span>Search</span><kbd>Ctrl K</kbd></button>
-      <ul>${Object.keys(needs).map(name => html`
+      <ul>${listed.map(name => html`
         <${PageLink} key=${name} name=${name} isCurrent=${name === page} ...${alerts[name]} />`)}</ul>
       <${Connection} />
     </nav>
-    <main ref=${main} tabindex="-1" class=${`on-${page}${isConnected ? '' : ' outdated'}`}>${Page
+    <main ref=${main} tabindex="-1"><${Outage} /><div class=${`on-${page}`}>${Page
       ? html`<${Page} />`
-      : html`<div class="empty"><h1>Page not found</h1><p><a href=${link('overview')}>Go to the overview</a></p></div>`}</main>
-    <${ActionDialog} /><${Search} /><${Help} /><${Notification} />`;
+      : html`<div class="empty"><h1>Page not found</h1><p><a href=${link('overview')}>Go to the overview</a></p></div>`}</div></main>
+    <${Search} /><${Help} />`;
 }
 
 const Logo = () => html`<svg viewBox="0 0 34 12" aria-hidden="true">
@@ -97,25 +103,25 @@ const Logo = () => html`<svg viewBox="0 0 34 12" aria-hidden="true">
 </svg>`;
 
 /** The links to sagas and jobs show how many need an operator, and lead to them. */
-const PageLink = ({ name, isCurrent, count = 0, status = '' }) => !useRefusal(needs[name], true) && html`<li>
-  <a href=${link(name, [], count > 0 ? { status } : {})} aria-current=${isCurrent ? 'page' : undefined}>
-    <${Icon} name=${name} /><span>${title(name)}</span>
-    ${count > 0 && html`<em title=${`${title(status)} ${name}`}>${count}<span class="hidden"> ${status}</span></em>`}
-  </a>
-</li>`;
+function PageLink({ name, isCurrent, count = 0, status = '' }) {
+  const hasOnlySubscriptions = useRefusal('*:read:*', true) && name === 'events';
+  return html`<li><a href=${link(name, [], count > 0 ? { status } : {})} aria-current=${isCurrent ? 'page' : undefined}>
+    <${Icon} name=${name} /><span>${hasOnlySubscriptions ? 'Subscriptions' : capitalize(name)}</span>
+    ${count > 0 && html`<em title=${`${capitalize(status)} ${name}`}>${count}<span class="hidden"> ${status}</span></em>`}
+  </a></li>`;
+}
 
 /** Whether the page shows the current state. */
 function Connection() {
-  const { isConnected, lastResponse } = useObservable(connection);
+  const isOutdated = Boolean(useObservable(outage));
   const isOpen = useObservable(isLive);
   const isStreaming = useObservable(turn) === 'stream';
-  const name = useData('/v1/cluster', 10).data?.clusterId;
+  const name = useData(useRefusal('cluster:see:*') ? null : '/v1/cluster', 10).data?.clusterId;
+  const isStoreDown = useFindings().findings.some(finding => finding.code === 'database-down');
   const otherTheme = useObservable(theme) === 'dark' ? 'Light theme' : 'Dark theme';
-  const isCurrent = isOpen && isStreaming;
-  const state = !isConnected ? 'disconnected' : isCurrent ? 'live' : 'connected';
+  let state = isOpen && isStreaming ? 'live' : 'connected';
+  if (isOutdated || isStoreDown) state = 'disrupted';
   return html`<div class="connection">
-    ${!isConnected && html`<p class="warning" role="alert">
-      <strong>The server does not respond.</strong> This page shows the state at <${Time} at=${lastResponse} />.</p>`}
     <${Session} />
     <p class="state"><span class=${`light ${state}`} /><span>${name}</span><small>${state}</small></p>
     <${IconButton} icon="theme" label=${otherTheme} onClick=${switchTheme} />
@@ -123,5 +129,5 @@ function Connection() {
   </div>`;
 }
 
-start();
+followEvents();
 render(html`<${App} />`, document.body);

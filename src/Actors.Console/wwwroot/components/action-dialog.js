@@ -1,66 +1,137 @@
+import { execute } from '../lib/execute.js';
 import { observable, useObservable } from '../lib/observable.js';
-import { html, useLayoutEffect, useRef, useState } from '../lib/ui.js';
-import { Problem, notify } from './feedback.js';
+import '../lib/repeats.js';
+import { html, useLayoutEffect, useMemo, useRef, useState } from '../lib/ui.js';
+import { ReasonField, readFields } from './action-fields.js';
+import { Problem } from './feedback.js';
+import { notify, notifyOf } from './notification.js';
+
+/**
+ * @typedef {object} Tools What a confirmed action gets.
+ * @property {typeof execute} execute
+ * @property {AbortSignal} closed An action with many requests stops when the dialog is closed.
+ * @property {(text: string) => void} progress
+ */
+/**
+ * @typedef {object} Confirmation
+ * @property {string} title
+ * @property {unknown} text What the action does.
+ * @property {string} button
+ * @property {boolean} [isDangerous]
+ * @property {'required' | 'optional'} [reason] Whether to ask for a reason, which is stored with the action.
+ * @property {string} [reasonPlace] Says where the reason goes, if not into the history.
+ * @property {unknown} [fields] Other fields.
+ * @property {(values: any, tools: Tools) => Promise<{ data?: any, problem?: import('../lib/api.js').Problem }>} run
+ * @property {string | ((data: any) => string)} done Says what the server did.
+ * @property {(data: any) => unknown} [result] Renders more about that. The dialog then stays open to show both.
+ */
 
 const action = observable(null);
 
 /**
- * Opens a dialog that explains an action, and carries it out if the user confirms.
- * @param {object} options
- * @param {string} options.title
- * @param {unknown} options.text What the action does.
- * @param {string} options.button
- * @param {boolean} [options.isDangerous]
- * @param {'required' | 'optional'} [options.reason] Whether to ask for a reason, which is stored with the action.
- * @param {string} [options.reasonPlace] Says where the reason goes, if not into the history.
- * @param {unknown} [options.fields] Other fields.
- * @param {(values: any, closed: AbortSignal) => Promise<{ problem?: any }>} options.run Gets the values of the fields. An action with many
- *   requests stops when the dialog is closed.
- * @param {string} options.done The message when it has succeeded.
+ * Opens a dialog that explains an action, and carries it out if the user confirms. It never replaces an open one.
+ * @param {Confirmation} confirmation
  */
-export const confirmAction = options => action.set(options);
+export function confirmAction(confirmation) {
+  if (!action.get()) action.set(confirmation);
+}
 
 export function ActionDialog() {
-  const options = useObservable(action);
+  const confirmation = useObservable(action);
+  return confirmation && html`<${OpenDialog} key=${confirmation} confirmation=${confirmation} />`;
+}
+
+/** @param {{ confirmation: Confirmation }} props */
+function OpenDialog({ confirmation }) {
+  const { title, text, button, isDangerous } = confirmation;
   const dialog = useRef();
-  const [problem, setProblem] = useState(null);
-  const [isBusy, setIsBusy] = useState(false);
-  useLayoutEffect(() => {
-    setProblem(null);
-    setIsBusy(false);
-    if (options) dialog.current?.showModal();
-  }, [options]);
-  if (!options) return null;
+  const { phase, problem, message, result, submit, abandon } = useRun(confirmation, () => close());
+  const [isEdited, setIsEdited] = useState(false);
+  const hasInput = isEdited && phase !== 'done';
 
-  const close = () => dialog.current.close();
-  const submit = async event => {
-    event.preventDefault();
-    setIsBusy(true);
-    const closing = new AbortController();
-    dialog.current.addEventListener('close', () => closing.abort(), { once: true });
-    const response = await options.run(Object.fromEntries(new FormData(event.target)), closing.signal);
+  function close() {
+    abandon();
+    dialog.current.close();
+    action.set(null);
+  }
 
-    // Another action may have the dialog by now.
-    if (closing.signal.aborted) return notify(response.problem?.title ?? options.done);
-    setIsBusy(false);
-    if (response.problem) return setProblem(response.problem);
-    close();
-    return notify(options.done);
-  };
-  return html`<dialog ref=${dialog} aria-labelledby="action-title" onClose=${() => action.set(null)}
-    onClick=${event => event.target === dialog.current && close()}>
-    <form onSubmit=${submit}>
-      <h2 id="action-title">${options.title}</h2>
-      <div class="explanation">${options.text}</div>
-      ${options.fields}
-      ${options.reason && html`<label>Reason${options.reason === 'optional' ? ' (optional)' : ''}
-        <input name="reason" required=${options.reason === 'required'}
-          placeholder=${options.reasonPlace ?? 'Stored in the history'} maxlength="500" autocomplete="off" autofocus /></label>`}
+  useLayoutEffect(() => dialog.current.showModal(), []);
+  useDismissal(() => hasInput || close());
+
+  // Rendered once, so that nothing overwrites what the user has typed.
+  const fields = useMemo(() => html`<${Fields} confirmation=${confirmation} />`, []);
+  return html`<dialog ref=${dialog} aria-labelledby="action-title" onClose=${() => action.get() === confirmation && close()}
+    onCancel=${event => hasInput && event.preventDefault()}>
+    <form onSubmit=${submit} onInput=${() => setIsEdited(true)}>
+      <h2 id="action-title">${title}</h2>
+      <div hidden=${phase === 'done'}><div class="explanation">${text}</div><div class="fields">${fields}</div></div>
       <${Problem} problem=${problem} />
+      <div class="outcome" role="status">${message && html`<p>${message}</p>`}${result}</div>
       <footer>
-        <button type="button" onClick=${close}>Close</button>
-        <button class=${options.isDangerous ? 'danger' : 'primary'} disabled=${isBusy}>${options.button}</button>
+        <button type="button" onClick=${close}>${hasInput && phase === 'open' ? 'Discard' : 'Close'}</button>
+        ${phase !== 'done' && html`<button class=${isDangerous ? 'danger' : 'primary'} aria-disabled=${String(phase === 'running')}>${button}</button>`}
       </footer>
     </form>
   </dialog>`;
+}
+
+const Fields = ({ confirmation: { fields, reason, reasonPlace } }) => html`${fields}
+  ${reason && html`<${ReasonField} isRequired=${reason === 'required'} place=${reasonPlace} />`}`;
+
+/** Reports Esc and the browser's Back. */
+function useDismissal(dismiss) {
+  useLayoutEffect(() => {
+    const press = event => {
+      if (event.key !== 'Escape' || event.isComposing) return;
+      event.preventDefault();
+      event.stopPropagation();
+      dismiss();
+    };
+    const listening = new AbortController();
+    addEventListener('keydown', press, { capture: true, signal: listening.signal });
+    addEventListener('hashchange', dismiss, { signal: listening.signal });
+    return () => listening.abort();
+  });
+}
+
+/**
+ * Runs the action once for each confirmation, until it has succeeded.
+ * @param {Confirmation} confirmation
+ * @param {() => void} close
+ */
+function useRun({ run, done, result }, close) {
+  const [state, setState] = useState({ phase: 'open' });
+  const closing = useMemo(() => new AbortController(), []);
+
+  // The state changes only with the next render, and a second submission can come before that.
+  const mayRun = useRef(true);
+
+  async function submit(event) {
+    event.preventDefault();
+    if (!mayRun.current) return;
+    const { values, problem: mistake } = readFields(event.target);
+    if (mistake) return setState({ phase: 'open', problem: mistake });
+
+    mayRun.current = false;
+    setState({ phase: 'running' });
+    const progress = message => setState({ phase: 'running', message });
+    const { data, problem } = await run(values, { execute, closed: closing.signal, progress });
+    return problem ? fail(problem) : succeed(data);
+  }
+
+  function fail(problem) {
+    mayRun.current = true;
+    if (closing.signal.aborted) notifyOf(problem);
+    else setState({ phase: 'open', problem });
+  }
+
+  function succeed(data) {
+    const message = typeof done === 'function' ? done(data) : done;
+    const isOpen = !closing.signal.aborted;
+    if (isOpen && result) return setState({ phase: 'done', message, result: result(data) });
+    if (isOpen) close();
+    return notify(message);
+  }
+
+  return { ...state, submit, abandon: () => closing.abort() };
 }

@@ -1,8 +1,7 @@
-import { useRefusal } from '../lib/rights.js';
 import { curl } from '../lib/shell.js';
-import { html, useEffect, useRef, useState } from '../lib/ui.js';
-import { notify } from './feedback.js';
+import { html, useEffect, useLayoutEffect, useRef, useState } from '../lib/ui.js';
 import { Icon, IconButton } from './icons.js';
+import { notify } from './notification.js';
 
 const typingPause = 200;
 
@@ -16,22 +15,6 @@ export function CopyButton({ text, label }) {
     }
   };
   return html`<${IconButton} icon="copy" label=${label} onClick=${copy} />`;
-}
-
-/**
- * A button for callers with a right. For others it is disabled, and says which right it needs.
- * @param {object} props
- * @param {string} props.needs Such as 'locks:operate:report'.
- * @param {boolean} [props.isAny] Whether it is enough to have the right for some of the names.
- * @param {boolean} [props.disabled]
- * @param {string} [props.title]
- * @param {unknown} [props.children]
- * @param {string} [props.class]
- * @param {() => void} [props.onClick]
- */
-export function ActionButton({ needs, isAny, disabled, title, children, ...others }) {
-  const refusal = useRefusal(needs, isAny);
-  return html`<button type="button" ...${others} disabled=${disabled || Boolean(refusal)} title=${refusal ?? title}>${children}</button>`;
 }
 
 export const CommandLine = ({ text }) => html`<div class="command-line">
@@ -59,12 +42,22 @@ export const Context = ({ values }) => values && html`<section class="block"><h2
 export function FilterField({ value = '', label, placeholder = label, onChange }) {
   const [text, setText] = useState(value);
   const timer = useRef();
-  useEffect(() => setText(value), [value]);
+  const latest = useRef();
+  latest.current = onChange;
+  useEffect(() => {
+    if (!timer.current && value !== text.trim()) setText(value);
+  }, [value]);
+
+  // What was typed just before leaving must not filter the next page.
+  useLayoutEffect(() => () => clearTimeout(timer.current), []);
   const input = event => {
     const next = event.target.value;
     setText(next);
     clearTimeout(timer.current);
-    timer.current = setTimeout(() => onChange(next.trim()), typingPause);
+    timer.current = setTimeout(() => {
+      timer.current = undefined;
+      latest.current(next.trim());
+    }, typingPause);
   };
   return html`<label class="filter-field"><${Icon} name="search" />
     <input type="search" data-filter aria-label=${label} placeholder=${placeholder} value=${text} onInput=${input}

@@ -30,6 +30,9 @@ const statuses = {
 
 export const eventStatus = event => statuses[event.type] ?? 'none';
 
+/** Entities that Actors keeps for itself. They have no page. */
+const internalTypes = ['access-token', 'service-keys', 'used-token'];
+
 /** Returns the address of what an event is about. */
 export function eventLink({ kind, key }) {
   const [root, type] = kind.split('/');
@@ -39,16 +42,21 @@ export function eventLink({ kind, key }) {
     'partition-group': () => link('leaders', ['groups', key]),
     saga: () => link('sagas', [type, key]),
     schedule: () => link('schedules', [key]),
-    entity: () => link('entities', [type, key]),
+    subscription: () => link('events', [key]),
+    entity: () => internalTypes.includes(type) ? undefined : link('entities', [type, key]),
   };
   return links[root]?.();
 }
 
-/** Whether an event belongs on the overview. Sagas start, complete and are undone all the time. */
-export const isNotable = event => event.type === 'leader-elected' || ['attention', 'stopped', 'waiting'].includes(eventStatus(event));
+/** The events of the overview. Sagas start, complete and are undone all the time. */
+export const notableTypes = Object.keys(statuses)
+  .filter(type => type === 'leader-elected' || ['attention', 'stopped', 'waiting'].includes(statuses[type]));
 
 /** Describes the data of a built-in event in a few words. Returns undefined for other events. */
-export function describeEvent({ type, data }) {
+export function describeEvent({ kind, type, data }) {
+  // An entity can give its own events any name and any data.
+  const isOwn = /^(entity|stream)\b/.test(kind) && type !== 'timer-failed';
+  if (isOwn || !data) return undefined;
   if (type.startsWith('leader-')) return join([data.leader, data.term && `term ${data.term}`, data.reason]);
   if (type.startsWith('lock-')) return join([data.owner, data.fencingToken && `token ${data.fencingToken}`, data.reason]);
   if (type.startsWith('schedule-run-')) return join([data.run, data.code, data.reason]);

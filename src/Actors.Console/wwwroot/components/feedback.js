@@ -1,24 +1,28 @@
-import { observable, useObservable } from '../lib/observable.js';
+import { outage } from '../lib/data.js';
+import { useObservable } from '../lib/observable.js';
+import { Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { CommandLine } from './controls.js';
 
-const notificationTime = 6000;
-const notification = observable(null);
-
-/** Shows a message for a few seconds. Screen readers read it out. */
-export function notify(text) {
-  const shown = { text };
-  notification.set(shown);
-  setTimeout(() => notification.get() === shown && notification.set(null), notificationTime);
-}
-
-export const Notification = () => html`<div class="notification" role="status">${useObservable(notification)?.text}</div>`;
-
 /** A problem document of the API. */
 export const Problem = ({ problem }) => problem && html`<div class="problem" role="alert">
-  <strong>${problem.title}</strong> <span>${problem.detail}</span>
+  <strong>${problem.title}</strong> <span>${problem.detail}</span>${problem.more && html`<div>${problem.more}</div>`}
   ${problem.traceId && html`<small>${problem.code ? `Code ${problem.code}, trace id` : 'Trace id'} <code>${problem.traceId}</code></small>`}
 </div>`;
+
+/** Says above every page that some of its data is old or missing. */
+export function Outage() {
+  const { cause, oldSince } = useObservable(outage) ?? {};
+  return cause && html`<div class="outage" role="alert">
+    <strong>${oldSince ? html`This page shows the state at <${Time} at=${oldSince} />.` : 'This page is incomplete.'}</strong>
+    ${' '}${cause.title} <span>${cause.detail}</span></div>`;
+}
+
+/**
+ * Shown instead of data that a view does not have.
+ * @param {{ view: import('../lib/data.js').View }} props
+ */
+export const NoData = ({ view: { state, problem } }) => state === 'loading' ? html`<${Loading} />` : html`<${Problem} problem=${problem} />`;
 
 /** Appears only if loading takes noticeably long. */
 export const Loading = () => html`<p class="loading">Loading…</p>`;

@@ -46,12 +46,21 @@ function Leaf({ value }) {
 }
 
 /** Returns what differs between two values, each as a path with the value before and after. */
-export function differences(before, after, path = '') {
+function differences(before, after, path = '') {
   if (Object.is(before, after)) return [];
   const areObjects = [before, after].every(isContainer);
   if (!areObjects) return writeJson(before) === writeJson(after) ? [] : [[path || 'value', before, after]];
   return [...new Set([...Object.keys(before), ...Object.keys(after)])]
     .flatMap(key => differences(before[key], after[key], path ? `${path}.${key}` : key));
+}
+
+/** The first differences between two values. */
+export function Changes({ before, after, max }) {
+  const short = value => value === undefined ? 'nothing' : writeJson(value).slice(0, 40);
+  const all = differences(before, after);
+  return html`<span>${all.slice(0, max).map(([at, old, now]) => html`
+    <span key=${at} class="change">${at} <s>${short(old)}</s> <b>${short(now)}</b></span>`)}
+    ${all.length > max && html`<small>and ${all.length - max} more</small>`}</span>`;
 }
 
 /** The start of a value in one line, for lists. */

@@ -1,7 +1,7 @@
 import { useObservable } from '../lib/observable.js';
 import { link, route } from '../lib/route.js';
 import { html } from '../lib/ui.js';
-import { Loading, Problem } from './feedback.js';
+import { NoData } from './feedback.js';
 import { Icon } from './icons.js';
 
 /** A list, with the details of one item beside it. On a narrow screen, the details replace the list. */
@@ -24,8 +24,8 @@ export function DetailsHeader({ kind, name, status = null, children = null }) {
 }
 
 /** Details that are not there, or not yet. */
-export const NoDetails = ({ kind, name, problem }) => html`
-  <${DetailsHeader} kind=${kind} name=${name} />${problem ? html`<${Problem} problem=${problem} />` : html`<${Loading} />`}`;
+export const NoDetails = ({ kind, name, view, children = null }) => html`
+  <${DetailsHeader} kind=${kind} name=${name}>${children}<//><${NoData} view=${view} />`;
 
 /** A table in the details. It scrolls sideways if it is too wide, so it takes the focus for the arrow keys. */
 export const DetailsTable = ({ label, kind = undefined, children }) => html`

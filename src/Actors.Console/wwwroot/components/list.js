@@ -1,8 +1,8 @@
 import { useData } from '../lib/data.js';
-import { covers, useRights } from '../lib/rights.js';
 import { query } from '../lib/route.js';
 import { html, useRef, useState } from '../lib/ui.js';
 import { Loading, Problem } from './feedback.js';
+import { Granted } from './granted.js';
 
 const pageSize = 100;
 const itemsMax = 1000;
@@ -14,14 +14,16 @@ export function useList(path, filter, seconds) {
   const address = `${path}${query(filter)}`;
   const view = useData(path && `${path}${query({ ...filter, limit })}`, seconds);
   const last = useRef({ address, data: undefined });
-  if (last.current.address !== address || view.data) last.current = { address, data: view.data };
+
+  // The rows stay while more of them are loading.
+  if (last.current.address !== address || view.state !== 'loading') last.current = { address, data: view.data };
   const { data } = last.current;
   return {
     path,
     items: data?.items ?? [],
     unreadable: data?.unreadable ?? [],
     problem: view.problem,
-    isLoading: view.isLoading && !data,
+    isLoading: view.state === 'loading' && !data,
     showMore: data?.nextCursor && data.items.length === limit && limit < itemsMax ? () => setLimit(Math.min(itemsMax, limit * 2)) : null,
     isCut: Boolean(data?.nextCursor),
   };
@@ -38,16 +40,9 @@ export function useList(path, filter, seconds) {
 export function ListTable({ list: { path, items, problem, isLoading, showMore, isCut }, columns, empty, children }) {
   return html`
     <${Problem} problem=${problem} />
-    ${problem?.status === 403 && html`<${Granted} area=${path === '/v1/jobs' ? 'sagas' : path.split('/')[2]} />`}
+    ${path && problem?.status === 403 && html`<${Granted} path=${path} />`}
     ${isLoading ? html`<${Loading} />` : items.length === 0 ? !problem && (isCut ? unsearched : empty) : html`
       <div class="scroll"><table><thead><tr>${columns}</tr></thead><tbody>${items.map(children)}</tbody></table></div>
       ${showMore ? html`<button type="button" class="more" onClick=${showMore}>Show more</button>`
         : isCut && html`<p class="more">The first ${items.length.toLocaleString('en')} are shown. Use a filter to find others.</p>`}`}`;
-}
-
-/** What the caller may see instead of a whole list. The areas of rights are called like the addresses of the API. */
-function Granted({ area }) {
-  const rights = (useRights() ?? []).filter(right => covers(right, `${area}:see:*`, true));
-  return rights.length > 0 && html`<p class="more soft">You have ${rights.map((right, i) => html`${i > 0 && ', '}<code key=${right}>${right}</code>`)}.
-    Filter by the beginning of a name that you may see.</p>`;
 }

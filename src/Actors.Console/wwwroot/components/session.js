@@ -1,38 +1,45 @@
-import { bearerToken, connection, request } from '../lib/api.js';
+import { bearerToken, request } from '../lib/api.js';
 import { useData } from '../lib/data.js';
-import { useObservable } from '../lib/observable.js';
 import { html } from '../lib/ui.js';
 import { confirmAction } from './action-dialog.js';
+import { notifyOf } from './notification.js';
 
 const path = '/v1/caller/session';
 const seconds = 10;
 
-/** Who is signed in, and the buttons that change it. */
+/** Who is signed in, and the button that ends it. */
 export function Session() {
-  const { isSignedIn, login } = useObservable(connection);
   const caller = useData('/v1/caller', 60).data;
-  if (!isSignedIn) {
-    return html`<p class="warning" role="alert"><strong>You are not signed in.</strong>
-      ${login !== 'page' && html` <button type="button" onClick=${askForToken}>Sign in</button>`}
-      ${login !== 'token' && html` <button type="button" onClick=${() => location.reload()}>Reload</button>`}</p>`;
-  }
-
   const hasToken = Boolean(bearerToken.get());
-  if (!caller || !(caller.expiresAt || hasToken)) return null;
+  if (!hasToken && !caller?.expiresAt) return null;
 
   // Only the application can end a login that it keeps in a cookie of its own.
   const canSignOut = hasToken || !caller.name.startsWith('user/');
-  return html`<p class="caller"><span>${caller.expiresAt ? caller.name : 'Signed in'}</span>
+  return html`<p class="caller"><span>${caller?.expiresAt ? caller.name : 'Signed in'}</span>
     ${canSignOut && html`<button type="button" onClick=${signOut}>Sign out</button>`}</p>`;
+}
+
+/** Replaces every page while the server does not accept the user. */
+export function SignIn({ login }) {
+  // The page comes back if the user signs in elsewhere.
+  useData('/v1/caller', 60);
+  return html`<main class="sign-in"><div class="empty">
+    <h1>You are not signed in.</h1>
+    <p>${login === 'page' ? 'Reload the page to sign in.' : 'Sign in to see this page.'}</p>
+    <div class="actions">
+      ${login !== 'page' && html`<button type="button" class="primary" onClick=${askForToken}>Sign in</button>`}
+      ${login !== 'token' && html`<button type="button" onClick=${() => location.reload()}>Reload</button>`}</div>
+  </div></main>`;
 }
 
 const askForToken = () => confirmAction({
   title: 'Sign in',
-  text: html`Enter a bearer token of this application, or one that the cluster's owner has made with <code>actors token create</code>.`,
+  text: html`Enter a bearer token of this application or its identity provider, or one that the cluster's owner has made with${' '}
+    <code>actors token create</code>.`,
   fields: html`<label>Token
     <input name="token" type="password" required pattern="[ -~]+" autocomplete="current-password" autofocus /></label>`,
   button: 'Sign in',
-  run: ({ token }) => signIn(token.trim().replace(/^Bearer\s+/i, '')),
+  run: ({ token }) => signIn(token.replace(/^Bearer\s+/i, '')),
   done: 'Signed in.',
 });
 
@@ -56,7 +63,8 @@ async function signIn(token) {
 
 async function signOut() {
   const hadToken = Boolean(bearerToken.get());
-  const response = await request('DELETE', path, { seconds });
+  const { problem } = await request('DELETE', path, { seconds });
   bearerToken.remove();
-  if (hadToken || !response.problem) location.reload();
+  if (hadToken || !problem) location.reload();
+  else notifyOf({ title: 'You are still signed in.', detail: `${problem.title} Try again.` });
 }

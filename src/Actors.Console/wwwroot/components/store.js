@@ -2,6 +2,7 @@ import { useData } from '../lib/data.js';
 import { duration, Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { Problem } from './feedback.js';
+import { FindingList, useFindings } from './findings.js';
 import { Status } from './status.js';
 
 /**
@@ -14,7 +15,6 @@ import { Status } from './status.js';
  * @property {number} lockSlotCount
  * @property {boolean} healthy
  * @property {string | null} [fault]
- * @property {string | null} [writeFault]
  * @property {{ records: Size, receipts: Size, events: Size } | null} [sizes]
  * @property {number | null} [freeBytes]
  * @property {number | null} [oldestTransactionSeconds]
@@ -29,37 +29,15 @@ import { Status } from './status.js';
  * @property {number} total
  * @property {string} startedAt
  * @property {boolean} cancelled
- * @property {string | null} [obstacle]
  * @property {Move | null} [move]
  */
 /**
  * @typedef {object} Store
  * @property {Database[]} databases
- * @property {number} holdSeconds
- * @property {boolean} [paused]
  * @property {string | null} [recoveredAt]
  * @property {string | null} [backupAt]
- * @property {number | null} [backupAgeSeconds]
  * @property {Plan | null} [plan]
- * @property {string | null} [fault]
- * @property {{ lacksVolume?: boolean } | null} [setup]
  */
-/** @typedef {{ title: string, detail: string, since?: string | null }} Finding */
-
-/** A daily backup, and time to finish it. The alert ActorsBackupOld and 'actors doctor' use the same age. */
-const backupAgeMax = 26 * 3600;
-
-/** The alerts ActorsStoreDiskLow and ActorsTransactionOld, and 'actors doctor', use the same limits. */
-const freeBytesMin = 256 * 1024 * 1024;
-const transactionAgeMax = 15 * 60;
-
-const pauseText = "Timers, schedules, sagas, deliveries and leases wait for 'actors store resume'. Its --dry-run lists what is due.";
-
-/** @type {Finding} */
-export const noVolume = {
-  title: 'The data folder is not on a persistent volume',
-  detail: 'All state is lost when the container is replaced. Keep it in your PostgreSQL with UsePostgres, or mount a named volume.',
-};
 
 const slotsInAll = 1024;
 
@@ -67,54 +45,6 @@ const slotsInAll = 1024;
 const stages = { copying: 'Copying', paused: 'Comparing', given: 'Switching' };
 
 export const useStore = (seconds = 5) => useData('/v1/store', seconds);
-
-/**
- * What needs attention.
- * @param {Store | undefined} store
- * @returns {Finding[]}
- */
-export function storeFindings(store) {
-  if (!store) return [];
-  /** @type {Finding[]} */
-  const findings = store.databases.filter(isDown)
-    .map(({ id, fault }) => ({ title: id ? `The database ${id} is down` : 'A database is down', detail: fault ?? '' }));
-  findings.push(...store.databases.flatMap(usageFindings));
-  if (store.fault) findings.push({ title: 'Some slots cannot be used', detail: store.fault });
-  if (store.plan?.obstacle) {
-    findings.push({ title: `The plan to ${store.plan.action} ${store.plan.database} has an obstacle`, detail: store.plan.obstacle });
-  }
-
-  if (store.paused) findings.push({ title: 'The store is paused', detail: pauseText, since: store.recoveredAt });
-  else if (store.holdSeconds > 0) findings.push({ title: 'The store was restored', detail: holdText(store), since: store.recoveredAt });
-  if (isBackupOld(store)) {
-    findings.push({ title: 'The last backup is old', detail: "Check the job that runs 'actors store backup'.", since: store.backupAt });
-  }
-
-  return findings;
-}
-
-/**
- * @param {Database} database
- * @returns {Finding[]}
- */
-function usageFindings({ id, role, writeFault, freeBytes, oldestTransactionSeconds }) {
-  if (role === 'removed') return [];
-  /** @type {Finding[]} */
-  const findings = [];
-  if (writeFault) findings.push({ title: `The database ${id} cannot be written`, detail: writeFault });
-  else if (typeof freeBytes === 'number' && freeBytes < freeBytesMin) {
-    findings.push({ title: `The database ${id} has only ${bytesText(freeBytes)} left on its disk`, detail: 'Free some space.' });
-  }
-
-  if (oldestTransactionSeconds && oldestTransactionSeconds > transactionAgeMax) {
-    findings.push({
-      title: `The database ${id} has a transaction that has been open for ${duration(oldestTransactionSeconds * 1000)}`,
-      detail: 'It makes writes slower. Unless it is a backup, find it in pg_stat_activity or pg_prepared_xacts, and end it.',
-    });
-  }
-
-  return findings;
-}
 
 /**
  * A sentence about the last backup. Without a database that answers, nothing is known.
@@ -127,12 +57,14 @@ export function LastBackup({ store }) {
 
 /** The databases with their slots, the plan, the last backup and the last recovery. */
 export function StoreSection() {
-  const { data: store, problem } = useStore(2);
-  return html`<div class="second store"><h2>Store</h2>${store && html`<${Facts} store=${store} />`}</div>
+  const { data: store, problem, state } = useStore(2);
+  const findings = useFindings().findings.filter(finding => finding.subject.kind === 'store');
+  return html`<div class="second store"><h2>Store</h2>${store && html`<${Facts} store=${store} />`}
+      <${FindingList} findings=${findings} label="Findings about the store" /></div>
     <${Problem} problem=${problem} />
     ${store && html`<div class="scroll"><table>
       <thead><tr><th>Database</th><th>Role</th><th class="w1">Slots</th><th class="w2">Slots of locks</th><th>Status</th></tr></thead>
-      <tbody>${databaseRows(store)}</tbody>
+      <tbody>${store.databases.map((/** @type {Database} */ one) => databaseRow(one, store.plan?.move, state === 'current'))}</tbody>
     </table></div>`}
     ${store && html`<${Sizes} databases=${store.databases} />`}`;
 }
@@ -161,14 +93,8 @@ function bytesText(bytes) {
 
 /** @param {{ store: Store }} props */
 function Facts({ store }) {
-  const backup = html`<${LastBackup} store=${store} />`;
-  return html`<p>${isBackupOld(store) ? html`<${Status} status="attention">${backup}<//>` : backup}</p>
+  return html`<p><${LastBackup} store=${store} /></p>
     ${store.recoveredAt && html`<p>Recovered from a restore <${Since} at=${store.recoveredAt} suffix=" ago" />.</p>`}
-    ${store.paused && html`<p><${Status} status="attention">The store is paused. ${pauseText}<//></p>`}
-    ${!store.paused && store.holdSeconds > 0 && html`<p><${Status} status="waiting">${holdText(store)}<//></p>`}
-    ${store.databases.flatMap(usageFindings).map(one => html`<p><${Status} status="attention">${one.title}. ${one.detail}<//></p>`)}
-    ${store.setup?.lacksVolume && html`<p><${Status} status="waiting">${noVolume.title}. ${noVolume.detail}<//></p>`}
-    ${store.fault && html`<p><${Status} status="attention">${store.fault}<//></p>`}
     ${store.plan && html`<${PlanProgress} plan=${store.plan} />`}`;
 }
 
@@ -180,7 +106,6 @@ function PlanProgress({ plan }) {
       ${' '}<span class="soft">Started <${Since} at=${plan.startedAt} suffix=" ago" />.</span></p>
     <progress aria-label=${title} max=${plan.total} value=${plan.moved}></progress>
     <p class="soft">${plan.move ? moveText(plan.move) : 'No slot is moving at the moment.'}</p>
-    ${plan.obstacle && html`<p><${Status} status="attention">${plan.obstacle}<//></p>`}
   </div>`;
 }
 
@@ -190,22 +115,22 @@ function moveText({ from, to, slots, lockSlots, stage }) {
   return `${stages[stage] ?? 'Moving'} ${parts.join(' and ')}, from ${from} to ${to}.`;
 }
 
-/** @param {Store} store */
-const databaseRows = ({ databases, plan }) => databases.map(database => databaseRow(database, plan?.move));
-
 /**
  * @param {Database} database
  * @param {Move | null | undefined} move
+ * @param {boolean} isCurrent
  */
-function databaseRow(database, move) {
+function databaseRow(database, move, isCurrent) {
   const { id, role, healthy, fault } = database;
   const moving = move && [move.from, move.to].includes(id) ? move : null;
-  const downStatus = isDown(database) ? 'attention' : 'none';
+  // Nothing needs a database that was removed.
+  const downStatus = role === 'removed' ? 'none' : 'attention';
+  const [icon, text] = healthy ? ['active', 'up'] : [downStatus, 'down'];
   return html`<tr>
     <td class="name plain">${id || 'unknown'}</td><td>${role}</td>
     <td class="w1 slots"><${Slots} slots=${database.slots} count=${database.slotCount} moving=${moving?.slots} /></td>
     <td class="w2 slots"><${Slots} slots=${database.lockSlots} count=${database.lockSlotCount} moving=${moving?.lockSlots} /></td>
-    <td class="fault"><${Status} status=${healthy ? 'active' : downStatus}>${healthy ? 'up' : 'down'}<//>
+    <td class="fault"><${Status} status=${isCurrent ? icon : 'none'}>${isCurrent ? text : 'unknown'}<//>
       ${' '}<span class="soft">${fault}</span></td>
   </tr>`;
 }
@@ -231,15 +156,3 @@ const marks = (slots, name) => slots.split(',').filter(Boolean).map(range => {
 
 /** @param {string} slots */
 const spaced = slots => slots.replaceAll(',', ', ');
-
-/**
- * Nothing needs a database that was removed.
- * @param {Database} database
- */
-const isDown = database => !database.healthy && database.role !== 'removed';
-
-/** @param {Store} store */
-const isBackupOld = store => (store.backupAgeSeconds ?? 0) > backupAgeMax;
-
-/** @param {Store} store */
-const holdText = store => `No lock, role or partition is granted for about ${duration(store.holdSeconds * 1000)}.`;

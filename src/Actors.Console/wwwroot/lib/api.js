@@ -4,8 +4,11 @@ import { observable } from './observable.js';
 /** The address of the API. It is beside the console, under the same prefix. */
 export const root = new URL('..', location.href).href.slice(0, -1);
 
-/** Whether the server responds, when it last did, whether it accepts the user, and how it wants users to sign in, if it says so. */
-export const connection = observable({ isConnected: true, lastResponse: Date.now(), isSignedIn: true, login: undefined });
+/** @typedef {{ title: string, detail?: string, status?: number, code?: string, traceId?: string, more?: unknown }} Problem */
+/** @typedef {{ status: number, data?: any, text?: string, etag?: string | null, problem?: Problem }} Answer */
+
+/** Undefined while the server accepts the user. Otherwise it wants a 'token', has a login 'page', or does not say: 'unknown'. */
+export const login = observable(undefined);
 
 // A browser that refuses cookies throws for its storage.
 const storage = navigator.cookieEnabled ? sessionStorage : undefined;
@@ -33,17 +36,20 @@ export async function send(path, options) {
   const headers = new Headers(options?.headers);
   const token = bearerToken.get();
   if (token && !headers.has('Authorization')) headers.set('Authorization', `Bearer ${token}`);
-  const response = await fetch(root + path, { cache: 'no-store', ...options, headers });
-  const isSignedIn = response.status !== 401;
-  connection.set({ isConnected: true, lastResponse: Date.now(), isSignedIn, login: loginOf(response.headers) });
+  const sent = await fetch(root + path, { cache: 'no-store', redirect: 'manual', ...options, headers });
+
+  // The API never redirects, so this is an application or a proxy that sends the user to its login.
+  const response = sent.type === 'opaqueredirect' ? new Response(null, { status: 401, headers: { Location: 'login' } }) : sent;
+  if (response.status === 401) login.set(loginOf(response.headers));
+  else if (response.ok) login.set(undefined);
   return response;
 }
 
-/** Returns 'token' or 'page'; or undefined, because applications that write their own 401 often say nothing. */
+/** Applications that write their own 401 often say nothing about their login. */
 function loginOf(headers) {
   const challenge = headers.get('WWW-Authenticate');
   if (/\bBearer\b/i.test(challenge ?? '')) return 'token';
-  return challenge || headers.has('Location') ? 'page' : undefined;
+  return challenge || headers.has('Location') ? 'page' : 'unknown';
 }
 
 /**
@@ -51,6 +57,7 @@ function loginOf(headers) {
  * @param {string} method
  * @param {string} path
  * @param {{ headers?: Record<string, string>, body?: unknown, seconds: number }} options How long to wait, among others.
+ * @returns {Promise<Answer>}
  */
 export async function request(method, path, { headers, body, seconds }) {
   let response, text;
@@ -63,7 +70,7 @@ export async function request(method, path, { headers, body, seconds }) {
   }
 
   const { status } = response;
-  if (status === 204 || status === 304) return { status };
+  if (status === 304 || (response.ok && text === '' && method !== 'GET')) return { status };
   const data = parse(text, response.headers.get('Content-Type'));
 
   // The application's own login can refuse with any JSON.
@@ -79,7 +86,6 @@ export async function request(method, path, { headers, body, seconds }) {
 }
 
 function disconnected() {
-  connection.set({ ...connection.get(), isConnected: false });
   return { status: 0, problem: { status: 0, title: 'The server does not respond.', detail: 'The console tries again every two seconds.' } };
 }
 

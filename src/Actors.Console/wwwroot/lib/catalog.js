@@ -1,4 +1,8 @@
 import { useData } from './data.js';
+import { useRefusal } from './rights.js';
+
+/** Returns the counts of the whole cluster. It has no data for a caller who may not see them. */
+export const useOverview = () => useData(useRefusal('cluster:see:*') ? null : '/v1/overview', 2);
 
 /** Returns the entity types with their commands, and the names of the saga definitions. */
 export function useCatalog() {

@@ -1,10 +1,9 @@
 import { request } from './api.js';
-import { writeJson } from './json.js';
+import { observable } from './observable.js';
 import { useLayoutEffect, useState } from './ui.js';
 
 // Data is read again at intervals while a visible component uses it. The event stream only shortens the intervals: see refresh().
 
-const forgetAfter = 60_000;
 const retryAfter = 2000;
 
 /** How long after a refusal a request is repeated. The server logs each one. */
@@ -13,24 +12,47 @@ const refusedAfter = 10_000;
 /** How long after an event a response is at least awaited before the next request, so that many events cause few requests. */
 const refreshInterval = 300;
 
-/** A count by a tag or a code reads each match. So a count rests ten times as long as it took, whatever asks for it sooner. */
-const countRest = { factor: 10, max: 60_000 };
+/** How late an answer may be before the data counts as old. */
+const lateAfter = 5000;
 
-/** @typedef {{ data?: any, problem?: any, isLoading: boolean }} View */
+/** A count or a search of the history can read many rows. So it rests ten times as long as it took, whatever asks for it sooner. */
+const scans = { paths: /\/(count|events\/history)(\?|$)/, factor: 10, restMax: 60_000 };
+
+/** @typedef {import('./api.js').Problem} Problem */
+/**
+ * What a page knows. Only 'current' and 'old' have data, so a page cannot show what is gone or forbidden.
+ * @typedef {object} View
+ * @property {'loading' | 'current' | 'old' | 'gone' | 'forbidden' | 'invalid' | 'unavailable'} state
+ * @property {any} [data]
+ * @property {Problem} [problem] Why there is no data.
+ */
+
+/** @type {Problem} */
+const late = { title: 'The server is slow to answer.' };
 
 /** @type {Map<string, Resource>} */
 const resources = new Map();
 
+/**
+ * Why the page is not complete and current, and from when its oldest data is; or undefined. The frame shows it for every page.
+ * @type {ReturnType<typeof observable<{ cause?: Problem, oldSince?: number } | undefined>>}
+ */
+export const outage = observable(undefined);
+
 class Resource {
   /** @type {View} */
-  view = { isLoading: true };
+  view = { state: 'loading' };
 
   /** The components that use it, each with its interval in seconds. */
   users = new Map();
+
+  /** @type {Problem | undefined} Why it is old or unavailable. */
+  cause;
+  confirmedAt = 0;
+  currentUntil = 0;
   loadedAt = 0;
   due = 0;
   restsUntil = 0;
-  unusedSince = Date.now();
   isBusy = false;
   text = '';
   etag = '';
@@ -39,9 +61,10 @@ class Resource {
     this.path = path;
   }
 
-  /** Reads the data again if it is used and old enough. */
   update() {
-    if (this.users.size > 0 && !this.isBusy && Date.now() >= Math.max(this.due, this.restsUntil)) this.load();
+    const now = Date.now();
+    if (this.view.state === 'current' && now > this.currentUntil) this.outdate(late);
+    if (!this.isBusy && now >= Math.max(this.due, this.restsUntil)) this.load();
   }
 
   async load() {
@@ -50,30 +73,75 @@ class Resource {
     const startedAt = Date.now();
     const headers = this.etag ? { 'If-None-Match': this.etag } : {};
     // Longer than the server's call timeout, so that its own error tells what is wrong.
-    const { status, data, text, etag, problem } = await request('GET', this.path, { headers, seconds: 30 });
+    const response = await request('GET', this.path, { headers, seconds: 30 });
     this.isBusy = false;
     this.loadedAt = Date.now();
-    const isCount = !problem && this.path.includes('/count?');
-    if (isCount) this.restsUntil = this.loadedAt + Math.min((this.loadedAt - startedAt) * countRest.factor, countRest.max);
-    const interval = status === 0 ? retryAfter : status === 403 ? refusedAfter : Math.min(...this.users.values(), 60) * 1000;
-    this.due = Math.min(this.due, this.loadedAt + interval);
-    if (status === 304 || (!problem && text === this.text && !this.view.problem)) return;
+    this.due = Math.min(this.due, this.loadedAt + this.intervalAfter(response.status));
+    if (response.problem) this.fail(response.status, response.problem);
+    else this.confirm(response, this.loadedAt - startedAt);
+  }
 
-    // The last data stays visible when the server does not respond. The frame of the page shows that it is old.
-    if (status === 0 && this.view.data !== undefined) return;
-    if (!problem) [this.text, this.etag] = [text, etag];
-    this.view = { data: problem ? this.view.data : data, problem, isLoading: false };
+  intervalAfter(status) {
+    if (status === 401 || status === 403) return refusedAfter;
+    const interval = Math.min(...this.users.values(), 60) * 1000;
+    return isTransient(status) ? retryAfter : interval;
+  }
+
+  confirm({ status, data, text, etag }, took) {
+    if (scans.paths.test(this.path)) this.restsUntil = this.loadedAt + Math.min(took * scans.factor, scans.restMax);
+    this.confirmedAt = this.loadedAt;
+    this.currentUntil = Math.max(this.due, this.restsUntil) + took + lateAfter;
+    if (status !== 304 && text !== this.text) {
+      [this.text, this.etag] = [text, etag];
+      this.show({ state: 'current', data });
+    } else if (this.view.state !== 'current') {
+      this.show({ state: 'current', data: this.view.data });
+    }
+  }
+
+  fail(status, problem) {
+    if (isTransient(status)) return this.outdate(problem);
+    [this.text, this.etag] = ['', ''];
+    return this.show({ state: refusals[status] ?? 'invalid', problem });
+  }
+
+  outdate(cause) {
+    const { data } = this.view;
+    this.show(data === undefined ? { state: 'unavailable', problem: cause } : { state: 'old', data }, cause);
+  }
+
+  /** @param {View} view */
+  show(view, cause = undefined) {
+    this.view = view;
+    this.cause = cause;
     for (const render of [...this.users.keys()]) render();
+    reportOutage();
   }
 }
 
+const refusals = { 401: 'forbidden', 403: 'forbidden', 404: 'gone', 410: 'gone' };
+
+/** Whether a failure says nothing about the data. Below 400, it was not the API that answered. */
+const isTransient = status => status < 400 || status === 408 || status === 429 || status >= 500;
+
+function reportOutage() {
+  const failing = [...resources.values()].filter(resource => resource.cause);
+  const old = failing.filter(resource => resource.view.state === 'old');
+  const cause = (failing.find(resource => resource.cause !== late) ?? failing[0])?.cause;
+  const oldSince = old.length > 0 ? Math.min(...old.map(resource => resource.confirmedAt)) : undefined;
+  const shown = outage.get();
+  if (cause?.title !== shown?.cause?.title || oldSince !== shown?.oldSince) outage.set(cause && { cause, oldSince });
+}
+
+// Nothing is kept for a later visit, because it could be gone or forbidden by then.
 setInterval(() => {
   if (document.hidden) return;
-  const now = Date.now();
   for (const [path, resource] of resources) {
-    resource.update();
-    if (resource.users.size === 0 && now - resource.unusedSince > forgetAfter) resources.delete(path);
+    if (resource.users.size > 0) resource.update();
+    else resources.delete(path);
   }
+
+  reportOutage();
 }, 50);
 
 function resourceOf(path) {
@@ -87,7 +155,7 @@ function resourceOf(path) {
  * @param {number} seconds The interval.
  * @returns {View}
  */
-export const useData = (path, seconds = 5) => useAllData(path ? [path] : [], seconds)[0] ?? { isLoading: false };
+export const useData = (path, seconds = 5) => useAllData(path ? [path] : [], seconds)[0] ?? { state: 'current' };
 
 /**
  * Returns the same for several paths, in their order.
@@ -104,47 +172,19 @@ export function useAllData(paths, seconds = 5) {
     const used = key ? key.split('\n').map(resourceOf) : [];
     for (const resource of used) {
       resource.users.set(rerender, seconds);
+      resource.due = Math.min(resource.due, resource.loadedAt + seconds * 1000);
       resource.update();
     }
 
-    return () => {
-      for (const resource of used) {
-        resource.users.delete(rerender);
-        resource.unusedSince = Date.now();
-      }
-    };
+    return () => used.forEach(resource => resource.users.delete(rerender));
   }, [key, seconds]);
   return paths.map(path => resourceOf(path).view);
 }
 
-/** Reads everything under a path again soon, because an event says that it has changed. */
+/** Reads everything under a path again soon, because an event or an action has changed it. */
 export function refresh(path) {
   for (const resource of resources.values()) {
-    if (resource.path.startsWith(path)) resource.due = Math.min(resource.due, Math.max(Date.now(), resource.loadedAt + refreshInterval));
+    if (!resource.path.startsWith(path) || resource.view.state === 'forbidden') continue;
+    resource.due = Math.min(resource.due, Math.max(Date.now(), resource.loadedAt + refreshInterval));
   }
-}
-
-/** Requests whose outcome is unknown, with their idempotency keys. */
-const unknownOutcomes = new Map();
-
-/**
- * Sends a command. If the response is lost and the user repeats the command, it gets the same idempotency key, so it is carried out once.
- * @param {string} method
- * @param {string} path
- * @param {unknown} [body]
- * @param {Record<string, string>} [headers]
- */
-export async function execute(method, path, body, headers = {}) {
-  const command = writeJson([method, path, body, headers]);
-  const key = unknownOutcomes.get(command) ?? `console-${crypto.getRandomValues(new BigUint64Array(2)).join('-')}`;
-  const type = body === undefined ? {} : { 'Content-Type': 'application/json' };
-  const response = await request(method, path, { headers: { 'Idempotency-Key': key, ...type, ...headers }, body, seconds: 40 });
-  if (response.status === 0 || response.status >= 500) unknownOutcomes.set(command, key);
-  else unknownOutcomes.delete(command);
-  if (response.status === 0) {
-    response.problem.detail = 'It is unknown whether this was carried out. You can safely repeat it: it is carried out only once.';
-  }
-
-  refresh('/v1/');
-  return response;
 }

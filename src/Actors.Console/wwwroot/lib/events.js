@@ -7,33 +7,24 @@ import { turn } from './turn.js';
 
 // The stream is read with fetch, because an EventSource receives only events whose names it knows, and entities choose their own names.
 
-const recentMax = 400;
-const latest = '-100';
 const delayMax = 8000;
 const pollInterval = 2000;
-
-/** The latest events, newest first. */
-export const recentEvents = observable([]);
 
 /** Whether events can be read. */
 export const isLive = observable(false);
 
 /**
- * Reads events while the page is visible, until the signal aborts. After a broken connection, it continues after the last event.
- * @param {{ kind?: string, prefix?: string, type?: string, after: string }} filter With '-100' as 'after', it begins with the last 100 events.
- * @param {(events: any[]) => void} onEvents
- * @param {AbortSignal} signal
- * @param {(isOpen: boolean) => void} onState
+ * Reads events while the page is visible, to refresh what it shows. Each connection begins at the end of the feed, unless the
+ * window polls.
  */
-export async function followEvents({ after, ...filter }, onEvents, signal, onState) {
+export async function followEvents() {
+  let after;
   let delay = 500;
-  while (!signal.aborted) {
+  for (;;) {
     const round = new AbortController();
-    const end = () => round.abort();
-    const unsubscribe = turn.subscribe(end);
-    signal.addEventListener('abort', end);
+    const unsubscribe = turn.subscribe(() => round.abort());
+    if (turn.get() !== 'poll') after = undefined;
     await pause(turn.get() === 'none' ? delayMax : await connect(round.signal), round.signal);
-    signal.removeEventListener('abort', end);
     unsubscribe();
   }
 
@@ -42,15 +33,15 @@ export async function followEvents({ after, ...filter }, onEvents, signal, onSta
     try {
       // An application's middleware that buffers responses tells a stream by this header.
       const headers = { Accept: 'text/event-stream' };
-      const response = await send(`/v1/events${query({ ...filter, after })}`, { headers, signal: ended });
+      const response = await send(`/v1/events${query({ after })}`, { headers, signal: ended });
 
       // The server no longer has the event after which to continue.
-      if (response.status === 410) after = latest;
+      if (response.status === 410) after = undefined;
 
       // The caller may not read these events. The server logs each attempt.
       if (response.status === 403) delay = 60_000;
       if (response.ok) {
-        onState(true);
+        isLive.set(true);
         delay = 500;
         if (await read(response.body.pipeThrough(new TextDecoderStream()).getReader())) return pollInterval;
       }
@@ -59,7 +50,7 @@ export async function followEvents({ after, ...filter }, onEvents, signal, onSta
       if (!(error instanceof TypeError || error instanceof DOMException)) throw error;
     }
 
-    onState(false);
+    isLive.set(false);
     const wait = delay;
     delay = Math.min(delay * 2, delayMax);
     return wait;
@@ -109,13 +100,7 @@ function pathOf(kind) {
 }
 
 function onEvents(events) {
-  recentEvents.set([...events.toReversed(), ...recentEvents.get()].slice(0, recentMax));
-  refresh('/v1/overview');
+  for (const path of ['/v1/overview', '/v1/findings', '/v1/events/history']) refresh(path);
   if (events.some(event => event.kind.startsWith('saga/'))) refresh('/v1/jobs');
   for (const path of new Set(events.map(event => pathOf(event.kind)))) refresh(path);
-}
-
-/** Follows all events, to refresh what the page shows. */
-export function start() {
-  followEvents({ after: latest }, onEvents, new AbortController().signal, isOpen => isLive.set(isOpen));
 }

@@ -1,9 +1,10 @@
-// JSON that keeps the text of its numbers. JSON.parse alone would turn 3544790567247868102 into 3544790567247868000, and 9.50 into 9.5.
+// JSON that keeps the text of its numbers and the order of its members. JSON.parse alone would turn 3544790567247868102 into
+// 3544790567247868000, and 9.50 into 9.5. It would also move a member with a name such as "17" to the front.
 
-// Such a number passes through the browser's JSON functions as a string that begins with this. No data can contain it.
+// Such a number or name passes through the browser's JSON functions as a string that begins with this. No data can contain it.
 const mark = `number-${crypto.getRandomValues(new Uint32Array(4)).join('-')}:`;
 const marked = new RegExp(`"${mark}([^"]+)"`, 'g');
-const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const tokens = /"(\d+)"(?=\s*:)|"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** A number that JavaScript would write differently. */
 export class ExactNumber {
@@ -42,9 +43,25 @@ export const isContainer = value => value !== null && typeof value === 'object' 
 export function readJson(text) {
   // First, so that an error has its position in the text as it was written.
   const value = JSON.parse(text);
-  const quoted = text.replace(tokens, token => token.startsWith('"') || String(Number(token)) === token ? token : `"${mark}${token}"`);
-  if (quoted.length === text.length) return value;
-  return JSON.parse(quoted, (_, one) => typeof one === 'string' && one.startsWith(mark) ? new ExactNumber(one.slice(mark.length)) : one);
+  const quoted = text.replace(tokens, markToken);
+  return quoted.length === text.length ? value : JSON.parse(quoted, (_, one) => unmark(one));
+}
+
+/**
+ * @param {string} token
+ * @param {string | undefined} numericName
+ */
+function markToken(token, numericName) {
+  if (numericName) return `"${mark}${numericName}"`;
+  return token.startsWith('"') || String(Number(token)) === token ? token : `"${mark}${token}"`;
+}
+
+/** @param {any} value */
+function unmark(value) {
+  if (typeof value === 'string' && value.startsWith(mark)) return new ExactNumber(value.slice(mark.length));
+  if (!isContainer(value) || !Object.keys(value).some(name => name.startsWith(mark))) return value;
+  const members = new Map(Object.entries(value).map(([name, member]) => [name.replace(mark, ''), member]));
+  return new Proxy(Object.fromEntries(members), { ownKeys: () => [...members.keys()] });
 }
 
 /**

@@ -34,16 +34,20 @@ const actions = {
   k: () => moveToRow(-1),
 };
 
+addEventListener('hashchange', () => openDialog.set(null));
+
 addEventListener('keydown', event => {
   const target = /** @type {HTMLElement} */ (event.target);
   if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'k') {
     event.preventDefault();
-    openDialog.set(openDialog.get() === 'search' ? null : 'search');
+    const isConfirming = document.querySelector('dialog[open]') && !openDialog.get();
+    if (!isConfirming) openDialog.set(openDialog.get() === 'search' ? null : 'search');
     return;
   }
 
   if (event.key === 'Escape' && target.matches?.('[data-filter]')) target.blur();
-  if (target.closest?.('input, textarea, select, dialog') || event.ctrlKey || event.metaKey || event.altKey) return;
+  if (document.querySelector('dialog[open]') || target.closest?.('input, textarea, select')) return;
+  if (event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.key === 'Escape' && route.get().names.length > 0) closeDetails();
   else if (hasShortcuts.get() && press(event.key)) event.preventDefault();
 });

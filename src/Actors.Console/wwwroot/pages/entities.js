@@ -1,23 +1,24 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, Choice, FilterField } from '../components/controls.js';
+import { Choice, FilterField } from '../components/controls.js';
 import { Empty } from '../components/feedback.js';
 import { JsonPreview } from '../components/json.js';
 import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
 import { useCatalog } from '../lib/catalog.js';
-import { execute } from '../lib/data.js';
 import { useObservable } from '../lib/observable.js';
 import { encode, link, navigate, route, setFilter } from '../lib/route.js';
 import { curl } from '../lib/shell.js';
 import { Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { Entity } from './entity.js';
-import { parseJson } from './entity-actions.js';
+import { NewDocument } from './entity-actions.js';
 import { QueryFields, Unreadable } from './entity-query.js';
 
 export function Entities() {
   const { names: [type, id], filter } = useObservable(route);
-  return html`<${Split} list=${html`<${List} type=${filter.type ?? type ?? 'document'} filter=${filter} />`}>
+  const { types } = useCatalog();
+  const hasDocuments = types.length === 0 || types.some(one => one.type === 'document');
+  const firstType = hasDocuments ? 'document' : types[0].type;
+  return html`<${Split} list=${html`<${List} type=${filter.type ?? type ?? firstType} filter=${filter} />`}>
     ${id && html`<${Entity} key=${`${type}/${id}`} type=${type} id=${id} />`}
   <//>`;
 }
@@ -37,7 +38,7 @@ function List({ type, filter: { prefix, tag, where, orderBy } }) {
         ${(tag || !isQuery) && html`<${FilterField} value=${tag} label="Tag" onChange=${next => setFilter({ type, tag: next })} />`}
         ${(indexes.length > 0 || isQuery) && html`
           <${QueryFields} indexes=${indexes} where=${where} orderBy=${orderBy} onChange=${change => setFilter({ type, ...change })} />`}
-        ${type === 'document' && html`<${ActionButton} needs="entities:write:document/*" isAny class="end" onClick=${createDocument}>New document…<//>`}
+        ${type === 'document' && html`<${NewDocument} />`}
       </div>
     <//>
     <${Unreadable} type=${type} ids=${list.unreadable} />
@@ -57,19 +58,3 @@ const NoEntities = ({ type, isFiltered }) => isFiltered
   : html`<${Empty} title=${`No entities of type ${type}`}
     command=${type === 'document' && curl('PUT', '/v1/entities/document/greeting', '{"text":"hello"}')}>
       An entity exists from the first command that changes it.<//>`;
-
-const createDocument = () => confirmAction({
-  title: 'New document',
-  text: html`<p>Any JSON value except null. An existing document is not replaced.</p>`,
-  fields: html`<label>Id<input name="id" required pattern="[^\\/]+" autocomplete="off" autofocus /></label>
-    <label>JSON<textarea name="json" rows="8" spellcheck="false">{}</textarea></label>`,
-  button: 'Create',
-  run: async ({ id, json }) => {
-    const { value, problem } = parseJson(json);
-    if (problem) return { problem };
-    const response = await execute('PUT', `/v1/entities/document/${encode(id)}`, value, { 'If-None-Match': '*' });
-    if (!response.problem) navigate(link('entities', ['document', id]));
-    return response;
-  },
-  done: 'The document was created.',
-});

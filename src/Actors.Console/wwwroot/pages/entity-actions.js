@@ -1,61 +1,75 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton } from '../components/controls.js';
-import { Problem } from '../components/feedback.js';
-import { Json } from '../components/json.js';
+import { JsonField } from '../components/action-fields.js';
+import { Action } from '../components/action.js';
+import { guard } from '../components/guarded.js';
+import { Changes, Json } from '../components/json.js';
 import { useCatalog } from '../lib/catalog.js';
-import { execute } from '../lib/data.js';
-import { readTypedJson, writeJson } from '../lib/json.js';
-import { useRefusal } from '../lib/rights.js';
 import { encode, link, navigate } from '../lib/route.js';
 import { html, useState } from '../lib/ui.js';
 
-/** Returns the value, or a problem. */
-export function parseJson(text) {
-  try {
-    return { value: readTypedJson(text) };
-  } catch (error) {
-    return { problem: { title: 'This is not valid JSON.', detail: error.message } };
-  }
-}
+const describeChange = (current, seen) => html`Version ${current.version} has these changes:
+  ${' '}<${Changes} before=${seen.state} after=${current.state} max=${20} />`;
 
-export function DocumentActions({ path, entity: { id, version, state } }) {
-  const isUnchanged = { 'If-Match': `"${version}"` };
-  const write = (method, start, options) => () => confirmAction({
-    ...options,
-    fields: html`<label>JSON<textarea name="json" rows="14" spellcheck="false" autofocus>${start}</textarea></label>`,
-    run: ({ json }) => {
-      const { value, problem } = parseJson(json);
-      return problem ? Promise.resolve({ problem }) : execute(method, path, value, isUnchanged);
-    },
-    done: 'The document was saved.',
-  });
-  const edit = write('PUT', writeJson(state, 2), {
+export function DocumentActions({ path, entity }) {
+  const { id, version, state } = entity;
+  const write = (method, value, options) => () => {
+    const ifUnchanged = guard(path, entity, describeChange);
+    return {
+      ...options,
+      fields: html`<${JsonField} name="json" label="JSON" rows=${14} value=${value} />`,
+      run: ({ json }, { execute }) => ifUnchanged(precondition => execute(method, path, json, precondition)),
+      done: saved => `The document was saved as version ${saved.version}.`,
+    };
+  };
+  const edit = write('PUT', state, {
     title: `Edit ${id}`,
-    text: html`<p>If the document has changed since version ${version}, it is not replaced.</p>`,
+    text: html`<p>If the document has changed since version ${version}, you are asked again.</p>`,
     button: 'Save',
   });
-  const merge = write('PATCH', '{}', {
+  const merge = write('PATCH', {}, {
     title: `Merge into ${id}`,
     text: html`<p>Members that you enter are replaced, and null removes a member. All others stay.</p>`,
     button: 'Merge',
   });
-  const remove = () => confirmAction({
-    title: `Delete ${id}`,
-    text: html`<p>The document is deleted permanently.</p>`,
-    button: 'Delete',
-    isDangerous: true,
-    run: async () => {
-      const response = await execute('DELETE', path, undefined, isUnchanged);
-      if (!response.problem) navigate(link('entities', [], { type: 'document' }));
-      return response;
-    },
-    done: 'The document was deleted.',
-  });
+  const remove = () => {
+    const ifUnchanged = guard(path, entity, describeChange);
+    return {
+      title: `Delete ${id}`,
+      text: html`<p>The document is deleted permanently.</p>`,
+      button: 'Delete',
+      isDangerous: true,
+      run: async (_, { execute }) => {
+        const answer = await ifUnchanged(precondition => execute('DELETE', path, undefined, precondition));
+        if (!answer.problem) navigate(link('entities', [], { type: 'document' }));
+        return answer;
+      },
+      done: 'The document was deleted.',
+    };
+  };
   const needs = `entities:write:document/${id}`;
-  return html`<${ActionButton} needs=${needs} class="primary" onClick=${edit}>Edit…<//>
-    <${ActionButton} needs=${needs} onClick=${merge}>Merge…<//>
-    <${ActionButton} needs=${needs} class="danger" onClick=${remove}>Delete…<//>`;
+  return html`<${Action} name="document-edit" needs=${needs} class="primary" confirm=${edit}>Edit…<//>
+    <${Action} name="document-merge" needs=${needs} confirm=${merge}>Merge…<//>
+    <${Action} name="document-delete" needs=${needs} class="danger" confirm=${remove}>Delete…<//>`;
 }
+
+export const NewDocument = () => html`
+  <${Action} name="document-create" needs="entities:write:document/*" isAny class="end" confirm=${createDocument}>New document…<//>`;
+
+const createDocument = () => ({
+  title: 'New document',
+  text: html`<p>Any JSON value except null. An existing document is not replaced.</p>`,
+  fields: html`<label>Id<input name="id" required pattern="[^\\/]+" autocomplete="off" autocapitalize="off" autofocus /></label>
+    <${JsonField} name="json" label="JSON" rows=${8} value=${{}} />`,
+  button: 'Create',
+  run: async ({ id, json }, { execute }) => {
+    // The browser would take these for parts of the address.
+    if (id === '.' || id === '..') return { problem: { title: `An id cannot be '${id}'.`, detail: 'Choose another one.' } };
+    const answer = await execute('PUT', `/v1/entities/document/${encode(id)}`, json, { 'If-None-Match': '*' });
+    if (answer.status === 412) return { problem: { title: `The document ${id} exists already.`, detail: 'Choose another id.' } };
+    if (!answer.problem) navigate(link('entities', ['document', id]));
+    return answer;
+  },
+  done: 'The document was created.',
+});
 
 const blanks = { string: '', integer: 0, number: 0, boolean: false, array: [] };
 
@@ -67,23 +81,26 @@ function blankOf({ type, properties = {}, required = [] }) {
 }
 
 /** Sends any command of the type. */
-export function Commands({ type, id, path }) {
-  const refusal = useRefusal(`entities:write:${type}/${id}`);
+export function SendCommand({ type, id, path }) {
   const commands = useCatalog().types.find(one => one.type === type)?.commands ?? [];
-  const [name, setName] = useState('');
-  const [reply, setReply] = useState(null);
-  const command = commands.find(one => one.name === name) ?? commands[0];
-  if (!command) return null;
-  const submit = async event => {
-    event.preventDefault();
-    const { value, problem } = parseJson(event.target.elements.json.value);
-    setReply(problem ? { problem } : await execute('POST', `${path}/commands/${encode(command.name)}`, value));
-  };
-  return html`<details class="block"><summary><h2>Send a command</h2></summary><form class="command-form" onSubmit=${submit}>
-    <label>Command<select value=${command.name} onChange=${event => setName(event.target.value)}>
-      ${commands.map(one => html`<option key=${one.name}>${one.name}</option>`)}</select></label>
-    <label>JSON<textarea key=${command.name} name="json" rows="4" spellcheck="false">${JSON.stringify(blankOf(command.schema), null, 2)}</textarea></label>
-    <button class="primary" disabled=${Boolean(refusal)} title=${refusal}>Send</button>
-    ${reply && (reply.problem ? html`<${Problem} problem=${reply.problem} />` : html`<${Json} value=${reply.data} />`)}
-  </form></details>`;
+  const send = () => ({
+    title: `Send a command to ${type} ${id}`,
+    text: html`<p>The entity handles it like a command of your application.</p>`,
+    fields: html`<${CommandFields} commands=${commands} />`,
+    button: 'Send',
+    run: ({ command, ...bodies }, { execute }) => execute('POST', `${path}/commands/${encode(command)}`, bodies[`body/${command}`]),
+    done: 'The command was carried out.',
+    result: reply => reply !== undefined && html`<${Json} value=${reply} />`,
+  });
+  return commands.length > 0 && html`
+    <${Action} name="entity-send" needs=${`entities:write:${type}/${id}`} confirm=${send}>Send a command…<//>`;
+}
+
+/** Each command keeps what was typed for it. A disabled field is not read. */
+function CommandFields({ commands }) {
+  const [chosen, setChosen] = useState(commands[0].name);
+  return html`<label>Command<select name="command" onChange=${event => setChosen(event.target.value)} autofocus>
+    ${commands.map(({ name }) => html`<option key=${name}>${name}</option>`)}</select></label>
+    ${commands.map(({ name, schema }) => html`<fieldset key=${name} class="fields" disabled=${name !== chosen} hidden=${name !== chosen}>
+      <${JsonField} name=${`body/${name}`} label="JSON" value=${blankOf(schema)} /></fieldset>`)}`;
 }

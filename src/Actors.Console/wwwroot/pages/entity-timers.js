@@ -1,8 +1,7 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton } from '../components/controls.js';
+import { Action } from '../components/action.js';
 import { DetailsTable } from '../components/layout.js';
 import { Status } from '../components/status.js';
-import { execute, useData } from '../lib/data.js';
+import { useData } from '../lib/data.js';
 import { writeJson } from '../lib/json.js';
 import { encode } from '../lib/route.js';
 import { Time } from '../lib/time.js';
@@ -38,9 +37,9 @@ export function Timers({ type, id, path }) {
 
 /** @param {{ timer: Timer, path: string, needs: string }} props */
 function Row({ timer: { name, command, target, body, dueAt, failure }, path, needs }) {
-  /** @type {(verb: string) => (values: { reason: string }) => Promise<any>} */
-  const send = verb => values => execute('POST', `${path}/timers/${encode(name)}/actions/${verb}`, { reason: values.reason || undefined });
-  const retry = () => confirmAction({
+  /** @type {(verb: string) => import('../components/action-dialog.js').Confirmation['run']} */
+  const send = verb => (values, { execute }) => execute('POST', `${path}/timers/${encode(name)}/actions/${verb}`, values);
+  const retry = () => ({
     title: `Retry the timer ${name}`,
     text: html`<p>Its command ${command} is tried again now.</p>`,
     button: 'Retry',
@@ -48,7 +47,7 @@ function Row({ timer: { name, command, target, body, dueAt, failure }, path, nee
     run: send('retry'),
     done: 'The timer was retried.',
   });
-  const cancel = () => confirmAction({
+  const cancel = () => ({
     title: `Cancel the timer ${name}`,
     text: target
       ? html`<p>Its command ${command} is no longer sent to ${target}. An attempt without an answer may have taken effect.</p>`
@@ -64,7 +63,7 @@ function Row({ timer: { name, command, target, body, dueAt, failure }, path, nee
     <td class="cut"><${Status} status=${failure ? 'attention' : 'pending'}>${name}<//></td>
     <td class="cut rest" title=${detail}><b>${command}</b> ${target && `to ${target} `}${detail}</td>
     <td class="number soft"><${Time} at=${dueAt} /></td>
-    <td>${failure && html`<${ActionButton} needs=${needs} onClick=${retry}>Retry…<//> `}
-      <${ActionButton} needs=${needs} class="danger" onClick=${cancel}>Cancel…<//></td>
+    <td>${failure && html`<${Action} name="timer-retry" needs=${needs} confirm=${retry}>Retry…<//> `}
+      <${Action} name="timer-cancel" needs=${needs} class="danger" confirm=${cancel}>Cancel…<//></td>
   </tr>`;
 }

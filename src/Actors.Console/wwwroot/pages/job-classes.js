@@ -1,11 +1,11 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton } from '../components/controls.js';
+import { Action } from '../components/action.js';
 import { Problem } from '../components/feedback.js';
 import { Status } from '../components/status.js';
-import { execute, useData } from '../lib/data.js';
+import { useData } from '../lib/data.js';
 import { encode, link } from '../lib/route.js';
 import { Since, duration } from '../lib/time.js';
 import { html, useState } from '../lib/ui.js';
+import { formatCount as format } from '../lib/words.js';
 
 /**
  * @typedef {object} JobClass
@@ -26,18 +26,17 @@ const shownMax = 8;
 const minutes = 60;
 const chartHeight = 20;
 
-const format = (/** @type {number} */ count) => count.toLocaleString('en');
 const sum = (/** @type {number[]} */ counts) => counts.reduce((total, count) => total + count, 0);
 
 /** A short wait is ordinary, and must not make the rows change places. */
 const needsLook = (/** @type {JobClass} */ jobs) => Boolean(jobs.pause) || jobs.failed > 0 || (jobs.ageSeconds ?? 0) > 60;
 
 /**
- * Returns the classes of jobs. With false, nothing is requested.
+ * Returns the classes of jobs that the caller may see.
  * @returns {{ classes: JobClass[], problem?: any }}
  */
-export function useJobClasses(isWanted = true) {
-  const { data, problem } = useData(isWanted ? '/v1/job-classes' : null, 2);
+export function useJobClasses() {
+  const { data, problem } = useData('/v1/job-classes', 2);
   return { classes: data?.items ?? [], problem };
 }
 
@@ -51,9 +50,6 @@ export function JobClasses({ name }) {
   const matching = classes.filter(jobs => !name || jobs.name === name);
   const ordered = [...matching.filter(needsLook), ...matching.filter(jobs => !needsLook(jobs))];
   const shown = showsAll ? ordered : ordered.slice(0, shownMax);
-
-  // A caller with rights for only some jobs still gets their list.
-  if (problem?.status === 403) return null;
   return html`
     <${Problem} problem=${problem} />
     ${shown.length > 0 && html`<div class="scroll job-classes"><table aria-label="Classes">
@@ -71,16 +67,17 @@ export function JobClasses({ name }) {
 /** @param {{ jobs: JobClass, isAlone: boolean }} props */
 function Row({ jobs, isAlone }) {
   const { name, pause } = jobs;
-  const count = (/** @type {number} */ value, /** @type {string} */ status) => value > 0
-    ? html`<a href=${link('jobs', [], { name, status })}>${format(value)}</a>`
+  const count = (/** @type {number} */ value, /** @type {string} */ status, due = '') => value > 0
+    ? html`<a href=${link('jobs', [], { name, status, due })}>${format(value)}</a>`
     : html`<span class="soft">0</span>`;
   const age = jobs.ageSeconds === undefined ? '' : duration(jobs.ageSeconds * 1000);
+  const needs = `sagas:operate:${name}/*`;
   const lastMinute = jobs.succeededPerMinute.at(-2);
   return html`<tr>
     <td class="class-name"><a href=${link('jobs', [], { name })}>${name}</a>
       ${pause && html`<p><${Status} status="waiting">paused<//> <small><${Since} at=${pause.since} suffix=" ago" />
         ${pause.by && ` by ${pause.by}`}${pause.reason && `: ${pause.reason}`}</small></p>`}</td>
-    <td class="number">${count(jobs.waiting, 'scheduled')}</td>
+    <td class="number">${count(jobs.waiting, 'scheduled', 'true')}</td>
     <td class="number">${jobs.behind ? html`<${Status} status="attention">${age}<//>` : age}</td>
     <td class="w1 number">${count(jobs.running, 'running')}</td>
     <td class="w3 number soft">${jobs.later === undefined ? '' : format(jobs.later)}</td>
@@ -88,9 +85,9 @@ function Row({ jobs, isAlone }) {
     <td class="number">${jobs.failed > 0 ? html`<${Status} status="attention">${count(jobs.failed, 'failed')}<//>` : count(0, '')}</td>
     <td class="w2"><${Rate} succeeded=${jobs.succeededPerMinute} failed=${jobs.failedPerMinute} /></td>
     <td class="w3 number">${lastMinute === undefined ? '' : format(lastMinute)}</td>
-    <td class=${isAlone ? 'number' : 'w1 number'}><${ActionButton} needs=${`sagas:operate:${name}/*`}
-      aria-label=${`${pause ? 'Resume' : 'Pause'} ${name}`} onClick=${() => pause ? resume(jobs) : askToPause(jobs)}>
-      ${pause ? 'Resume…' : 'Pause…'}<//></td>
+    <td class=${isAlone ? 'number' : 'w1 number'}>${pause
+      ? html`<${Action} name="job-class-resume" needs=${needs} aria-label=${`Resume ${name}`} confirm=${() => resume(jobs)}>Resume…<//>`
+      : html`<${Action} name="job-class-pause" needs=${needs} aria-label=${`Pause ${name}`} confirm=${() => askToPause(jobs)}>Pause…<//>`}</td>
   </tr>`;
 }
 
@@ -112,24 +109,24 @@ function Rate({ succeeded, failed }) {
     <path class="succeeded" d=${bars(succeeded, [])} /><path class="failed" d=${bars(failed, succeeded)} /></svg>`;
 }
 
-const act = (/** @type {string} */ name, /** @type {string} */ verb, /** @type {string} */ reason) =>
-  execute('POST', `/v1/job-classes/${encode(name)}/actions/${verb}`, { reason: reason || undefined });
+/** @type {(name: string, verb: string) => import('../components/action-dialog.js').Confirmation['run']} */
+const act = (name, verb) => (values, { execute }) => execute('POST', `/v1/job-classes/${encode(name)}/actions/${verb}`, values);
 
-const askToPause = (/** @type {JobClass} */ { name }) => confirmAction({
+const askToPause = (/** @type {JobClass} */ { name }) => ({
   title: `Pause ${name}`,
   text: html`<p>No job of this class begins until you resume it. Attempts that have begun go on, and new jobs wait.</p>`,
   reason: 'optional',
   reasonPlace: 'Shown with the pause',
   button: 'Pause',
-  run: ({ reason }) => act(name, 'pause', reason),
+  run: act(name, 'pause'),
   done: 'The class is paused.',
 });
 
-const resume = (/** @type {JobClass} */ { name, waiting }) => confirmAction({
+const resume = (/** @type {JobClass} */ { name, waiting }) => ({
   title: `Resume ${name}`,
   text: html`<p>Its jobs begin as fast as its limits allow. Waiting now: ${format(waiting)}.</p>`,
   reason: 'optional',
   button: 'Resume',
-  run: ({ reason }) => act(name, 'resume', reason),
+  run: act(name, 'resume'),
   done: 'The class is resumed.',
 });

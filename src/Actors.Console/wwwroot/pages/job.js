@@ -1,15 +1,14 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall, Context, CopyButton, Properties } from '../components/controls.js';
+import { ApiCall, Context, CopyButton, Properties } from '../components/controls.js';
 import { Json } from '../components/json.js';
 import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
 import { JobStatus } from '../components/status.js';
-import { execute, useData } from '../lib/data.js';
-import { readTypedJson, writeJson } from '../lib/json.js';
+import { useData } from '../lib/data.js';
 import { useObservable } from '../lib/observable.js';
 import { useRefusal } from '../lib/rights.js';
 import { encode, link } from '../lib/route.js';
 import { Time, clock, duration } from '../lib/time.js';
 import { html } from '../lib/ui.js';
+import { JobActions } from './job-actions.js';
 
 /**
  * @typedef {object} JobBody
@@ -18,7 +17,10 @@ import { html } from '../lib/ui.js';
  * @property {string} status
  * @property {number} version
  * @property {string} enqueuedAt
+ * @property {string} [dueAt]
  * @property {string} [nextAttemptAt]
+ * @property {string} [key]
+ * @property {string} [nextRunAt]
  * @property {{ code: string, detail: string }} [error]
  * @property {{ percent: number, message?: string }} [progress]
  * @property {unknown} [input]
@@ -36,9 +38,10 @@ const finalStatuses = ['succeeded', 'cancelled'];
  */
 export function Job({ name, id }) {
   const path = `/v1/jobs/${encode(name)}/${encode(id)}`;
-  const { data: job, problem } = useData(path, 1);
+  const view = useData(path, 1);
+  const { data: job } = view;
   const refusal = useRefusal(`sagas:read:${name}/${id}`);
-  if (!job) return html`<${NoDetails} kind=${`Job ${name}`} name=${id} problem=${problem} />`;
+  if (!job) return html`<${NoDetails} kind=${`Job ${name}`} name=${id} view=${view} />`;
   const isFinal = finalStatuses.includes(job.status);
   const time = (/** @type {string | undefined} */ at) => at && html`<${Time} at=${at} />`;
   const facts = {
@@ -52,11 +55,12 @@ export function Job({ name, id }) {
   };
   return html`
     <${DetailsHeader} kind=${html`Job <a href=${link('jobs', [], { name })}>${name}</a>`} name=${id}
-      status=${html`<${JobStatus} status=${job.status} />`}>${!isFinal && html`<${Actions} path=${path} job=${job} />`}<//>
+      status=${html`<${JobStatus} status=${job.status} />`}>${!isFinal && html`<${JobActions} path=${path} job=${job} />`}<//>
     ${job.tags && html`<p class="tags">${job.tags.map((/** @type {string} */ tag) => html`
       <a key=${tag} href=${link('jobs', [], { tag })}>${tag}</a>`)}</p>`}
     ${job.error && html`<p class=${`error is-${job.status === 'failed' ? 'attention' : 'waiting'}`}>
       <b>${job.error.code}</b> ${job.error.detail}</p>`}
+    ${job.cancellation && html`<${Cancellation} ...${job.cancellation} />`}
     ${job.progress && html`<p class="job-progress"><progress aria-label="Progress" max="100" value=${job.progress.percent}></progress>
       <span>${job.progress.percent}% ${job.progress.message}</span></p>`}
     <${Properties} values=${facts} />
@@ -71,6 +75,10 @@ export function Job({ name, id }) {
     <${ApiCall} path=${path} />`;
 }
 
+/** @param {{ at: string, by?: string, reason?: string }} props */
+const Cancellation = ({ at, by, reason }) => html`<p class="error">Its cancellation was asked for at <${Time} at=${at} />
+  ${by && html` by <b>${by}</b>`}${reason ? `: ${reason}` : '.'}</p>`;
+
 /** @param {{ at: string }} props */
 function NextAttempt({ at }) {
   const left = Date.parse(at) - useObservable(clock);
@@ -84,47 +92,3 @@ const FailedAttempts = ({ attempts }) => html`<section class="block"><h2>Last fa
     <tbody>${attempts.toReversed().map(({ number, at, code, detail }) => html`<tr key=${`${at}/${number}`}>
       <td>${number}</td><td><${Time} at=${at} /></td><td><b>${code}</b> ${detail}</td></tr>`)}</tbody>
   <//></section>`;
-
-/** @param {{ path: string, job: JobBody }} props */
-function Actions({ path, job }) {
-  const shown = job.input === undefined ? undefined : writeJson(job.input, 2);
-  const waitsForTime = useObservable(clock, now => Date.parse(job.nextAttemptAt ?? '') > now);
-  const isRestored = job.error?.code === 'restored';
-  const act = (/** @type {string} */ verb, /** @type {object} */ body) =>
-    execute('POST', `${path}/actions/${verb}`, body, { 'If-Match': `"${job.version}"` });
-  const label = job.status === 'failed' ? 'Retry' : 'Run now';
-  const retry = () => confirmAction({
-    title: job.status === 'failed' ? `Retry ${job.id}` : `Run ${job.id} now`,
-    text: html`<p>The job runs as soon as its limits allow, and gets all its attempts again.</p>
-      ${isRestored && html`<p>It may have run in the time that a restore has lost. Check that first.</p>`}`,
-    fields: shown && job.status === 'failed'
-      && html`<label>Input <textarea name="input" rows="6" spellcheck="false">${shown}</textarea></label>`,
-    reason: 'optional',
-    button: label,
-    run: async ({ reason, input }) => {
-      let edited;
-      try {
-        edited = input === undefined || input === shown ? undefined : readTypedJson(input);
-      } catch {
-        return { problem: { title: 'This is not valid JSON.' } };
-      }
-
-      return act('retry', { reason: reason || undefined, input: edited });
-    },
-    done: 'The job runs as soon as its limits allow.',
-  });
-  const cancel = () => confirmAction({
-    title: `Cancel ${job.id}`,
-    text: html`<p>The job is not tried again. If it runs, it is asked to stop, and can still succeed. Nothing is undone.</p>`,
-    reason: 'optional',
-    button: 'Cancel job',
-    isDangerous: true,
-    run: ({ reason }) => act('cancel', { reason: reason || undefined }),
-    done: 'The cancellation is stored.',
-  });
-  const needs = `sagas:operate:${job.name}/${job.id}`;
-  return html`
-    ${job.status === 'failed' && html`<${ActionButton} needs=${needs} class="primary" onClick=${retry}>Retry…<//>`}
-    ${waitsForTime && html`<${ActionButton} needs=${needs} onClick=${retry}>Run now…<//>`}
-    <${ActionButton} needs=${needs} onClick=${cancel}>Cancel…<//>`;
-}

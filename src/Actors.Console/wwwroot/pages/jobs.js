@@ -3,13 +3,15 @@ import { Empty } from '../components/feedback.js';
 import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
 import { JobStatus, jobStatuses } from '../components/status.js';
+import { useOverview } from '../lib/catalog.js';
 import { useData } from '../lib/data.js';
 import { useObservable } from '../lib/observable.js';
+import { useRefusal } from '../lib/rights.js';
 import { link, query, route, setFilter } from '../lib/route.js';
-import { Since } from '../lib/time.js';
+import { Since, Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 import { BulkActions } from './job-actions.js';
-import { JobClasses } from './job-classes.js';
+import { JobClasses, useJobClasses } from './job-classes.js';
 import { Job } from './job.js';
 
 /** @typedef {Record<string, string | undefined>} Filter */
@@ -17,7 +19,7 @@ import { Job } from './job.js';
 const tagsMax = 2;
 
 const filterBy = (/** @type {string} */ key) => (/** @type {string} */ value) => setFilter({ [key]: value });
-const chooseName = (/** @type {{ target: HTMLSelectElement }} */ event) => setFilter({ name: event.target.value });
+const choose = (/** @type {string} */ key) => (/** @type {{ target: HTMLSelectElement }} */ event) => filterBy(key)(event.target.value);
 
 export function Jobs() {
   const { names: [name, id], filter } = useObservable(route);
@@ -27,19 +29,27 @@ export function Jobs() {
 
 /** @param {{ filter: Filter, hasDetails: boolean }} props */
 function List({ filter, hasDetails }) {
-  const { status = 'all', name, code, tag, prefix } = filter;
+  const { status = 'all', code, tag, prefix } = filter;
+  const { classes } = useJobClasses();
+
+  // A caller with rights for some classes cannot list all jobs.
+  const mayListAll = !useRefusal('sagas:see:*');
+  const name = filter.name ?? (mayListAll ? undefined : classes[0]?.name);
+  const due = status === 'scheduled' ? filter.due : undefined;
   const others = { name, code, tag, prefix };
   const isFiltered = Object.values(others).some(Boolean);
-  const overview = useData('/v1/overview', 2).data;
-  const matching = useData(isFiltered ? `/v1/jobs/count${query(others)}` : null, 5).data?.byStatus;
-  const counts = isFiltered ? matching : overview?.jobs;
-  const wanted = { ...others, status: status === 'all' ? '' : status };
+  const overview = useOverview().data;
+  const isCounted = useRefusal('cluster:see:*') || isFiltered;
+  const matching = useData(isCounted ? `/v1/jobs/count${query(others)}` : null, 5).data?.byStatus;
+  const counts = isCounted ? matching : overview?.jobs;
+  const wanted = { ...others, status: status === 'all' ? '' : status, due };
+  const dueCount = useData(due ? `/v1/jobs/count${query(wanted)}` : null, 5).data?.count;
   const newest = useList('/v1/jobs', { ...wanted, order: 'newest' }, 2);
 
   // A store without an index of start times refuses the order for many jobs.
   const isUnordered = newest.problem?.status === 400;
   const byId = useList(isUnordered ? '/v1/jobs' : null, wanted, 2);
-  const names = [...new Set([...overview?.jobNames ?? [], name].filter(Boolean))];
+  const names = [...new Set([...overview?.jobNames ?? [], ...classes.map(one => one.name), name].filter(Boolean))];
 
   // The numbers of a class would not be those of a narrower filter.
   const showsClasses = !hasDetails && !code && !tag && !prefix;
@@ -48,30 +58,34 @@ function List({ filter, hasDetails }) {
     <${ListHeader} title="Jobs">
       <${Choice} label="Status" value=${status} onChange=${filterBy('status')}
         options=${[{ value: 'all', text: 'All' }, ...options]} />
-      <div class=${isFiltered ? 'filters used' : 'filters'}>
-        <label>Name <select value=${name ?? ''} onChange=${chooseName}>
-          <option value="">all</option>${names.map(one => html`<option key=${one}>${one}</option>`)}</select></label>
+      <div class=${isFiltered || due ? 'filters used' : 'filters'}>
+        <label>Name <select value=${name ?? ''} onChange=${choose('name')}>
+          ${mayListAll && html`<option value="">all</option>`}${names.map(one => html`<option key=${one}>${one}</option>`)}</select></label>
+        ${status === 'scheduled' && html`<label>Due <select value=${due ?? ''} onChange=${choose('due')}>
+          <option value="">at any time</option><option value="true">now</option><option value="false">later</option></select></label>`}
         <${FilterField} value=${tag} label="Tag" onChange=${filterBy('tag')} />
         <${FilterField} value=${prefix} label="Id begins with" onChange=${filterBy('prefix')} />
         <${FilterField} value=${code} label="Error code" onChange=${filterBy('code')} />
-        <${BulkActions} filter=${{ ...others, status }} count=${counts?.[status]} />
+        <${BulkActions} filter=${wanted} count=${due ? dueCount : counts?.[status]} />
       </div>
     <//>
     ${showsClasses && html`<${JobClasses} name=${name} />`}
-    <${ListTable} list=${isUnordered ? byId : newest} empty=${html`<${NoJobs} status=${status} isFiltered=${isFiltered} />`}
+    <${ListTable} list=${isUnordered ? byId : newest} empty=${html`<${NoJobs} status=${status} isFiltered=${isFiltered || Boolean(due)} />`}
       columns=${html`<th>Job and input</th><th class="w3">Tags</th><th>Status</th><th class="w2">Error or progress</th>
         <th class="w1 number">Enqueued</th>`}>
-      ${(/** @type {import('./job.js').JobBody} */ job) => html`<${Row} key=${`${job.name}/${job.id}`} job=${job} />`}
+      ${(/** @type {import('./job.js').JobBody} */ job) => html`<${Row} key=${`${job.name}/${job.id}`} job=${job} wantedTag=${tag} />`}
     <//>
     ${!isFiltered && overview?.endedSagasCountedAt && html`<p class="more soft">
       The jobs that have ended were counted <${Since} at=${overview.endedSagasCountedAt} suffix=" ago" />.</p>`}`;
 }
 
-/** @param {{ job: import('./job.js').JobBody }} props */
-function Row({ job }) {
+/** @param {{ job: import('./job.js').JobBody, wantedTag?: string }} props */
+function Row({ job, wantedTag }) {
   const progress = job.status === 'running' && job.progress ? `${job.progress.percent}% ${job.progress.message ?? ''}` : undefined;
   const note = progress ?? job.error?.detail;
-  const { tags = [], inputStart = '' } = job;
+  const { inputStart = '' } = job;
+  const tags = (job.tags ?? []).toSorted((one, other) => Number(other === wantedTag) - Number(one === wantedTag));
+  const dueAt = ['scheduled', 'retrying'].includes(job.status) ? job.nextAttemptAt ?? job.dueAt : undefined;
 
   // Without an input to show, only the id tells jobs apart.
   const summary = summarize(inputStart) || job.id;
@@ -81,7 +95,7 @@ function Row({ job }) {
     <td class="w3 job-tags">${tags.slice(0, tagsMax).map(tag => html`
       <a key=${tag} class="cut" title=${tag} href=${link('jobs', [], { tag })}>${tag}</a>`)}
       ${tags.length > tagsMax && html`<small>+${tags.length - tagsMax}</small>`}</td>
-    <td><${JobStatus} status=${job.status} /></td>
+    <td><${JobStatus} status=${job.status} />${dueAt && html`<small class="due">due <${Time} at=${dueAt} /></small>`}</td>
     <td class="w2 cut job-note soft" title=${note}>${note}</td>
     <td class="w1 number soft"><${Since} at=${job.enqueuedAt} /></td>
   </tr>`;

@@ -4,6 +4,7 @@ import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
 import { Status } from '../components/status.js';
 import { useObservable } from '../lib/observable.js';
+import { useRefusal } from '../lib/rights.js';
 import { route, setFilter } from '../lib/route.js';
 import { curl } from '../lib/shell.js';
 import { Since } from '../lib/time.js';
@@ -23,6 +24,7 @@ export function Leaders() {
 function Lists({ prefix }) {
   const roles = useList('/v1/roles', { prefix }, 2);
   const groups = useList('/v1/groups', { prefix }, 2);
+  const maySeeGroups = !useRefusal('groups:see:*', true);
   const command = curl('PUT', '/v1/roles/mailer/candidates/anna', '{"ttlSeconds":15}');
   return html`
     <${ListHeader} title="Leaders">
@@ -33,7 +35,7 @@ function Lists({ prefix }) {
         : html`<${Empty} title="No roles" command=${command}>A role begins with its first candidate:<//>`}>
       ${role => html`<${RoleRow} key=${role.role} role=${role} />`}
     <//>
-    ${groups.items.length > 0 && html`<h2 class="second">Partition groups</h2>
+    ${(groups.items.length > 0 || (groups.problem && maySeeGroups)) && html`<h2 class="second">Partition groups</h2>
       <${ListTable} list=${groups} columns=${html`<th>Group</th><th>Partitions</th><th class="number">Members</th>`}>
         ${group => html`<${GroupRow} key=${group.group} group=${group} />`}
       <//>`}`;

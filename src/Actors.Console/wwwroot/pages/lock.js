@@ -1,19 +1,21 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall } from '../components/controls.js';
+import { Action } from '../components/action.js';
+import { ApiCall } from '../components/controls.js';
+import { RecordEvents } from '../components/history.js';
 import { DetailsHeader, NoDetails } from '../components/layout.js';
-import { RecentEvents } from '../components/recent-events.js';
 import { StatusIcon } from '../components/status.js';
-import { execute, useData } from '../lib/data.js';
+import { useData } from '../lib/data.js';
 import { encode, link } from '../lib/route.js';
 import { Since, Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
+import { countOf } from '../lib/words.js';
 import { LockHistory } from './lock-history.js';
 
 /** A lock: its holders, its queue and its past. */
 export function Lock({ name }) {
   const path = `/v1/locks/${encode(name)}?include=waiters,history`;
-  const { data: lock, problem } = useData(path, 0.4);
-  if (!lock) return html`<${NoDetails} kind="Lock" name=${name} problem=${problem} />`;
+  const view = useData(path, 0.4);
+  const { data: lock } = view;
+  if (!lock) return html`<${NoDetails} kind="Lock" name=${name} view=${view} />`;
   const { holders, waiters, permits } = lock;
   const isSingle = holders.length === 1;
   return html`
@@ -30,10 +32,10 @@ export function Lock({ name }) {
         <strong><${Owner} of=${waiter} /></strong> <small>waiting for <${Since} at=${waiter.since} />${waiter.upgrades ? ', to upgrade' : modeOf(waiter, permits)}</small>
         <${Metadata} values=${waiter.metadata} /></div></li>`)}
     </ol>
-    ${lock.waiting > waiters.length && html`<p class="soft">${lock.waiting - waiters.length} more are waiting.</p>`}
-    ${permits > holders.length && html`<p class="soft">${permits - holders.length} of ${permits} permits are free.</p>`}
+    ${lock.waiting > waiters.length && html`<p class="soft">${countOf(lock.waiting - waiters.length, 'more is', 'more are')} waiting.</p>`}
+    ${permits > holders.length && html`<p class="soft">Free permits: ${permits - holders.length} of ${permits}.</p>`}
     <${LockHistory} lock=${lock} />
-    <${RecentEvents} kind="lock" name=${name} onlyByCallers />
+    <${RecordEvents} kind="lock" name=${name} />
     <${ApiCall} path=${path} />`;
 }
 
@@ -63,30 +65,32 @@ const Metadata = ({ values }) => Object.keys(values).length > 0 && html`<span cl
 
 function Holder({ holder, permits }) {
   const session = useData(holder.session ? `/v1/sessions/${encode(holder.session)}` : null, 5).data;
-  const expiresAt = session?.expiresAt ?? holder.expiresAt;
-  const expires = session ? `Session of ${session.owner} with ${session.leases} locks. Expires` : 'Expires';
-  const expiry = html`${expires} at <${Time} at=${expiresAt} /> unless it is renewed.`;
+  const expiresAt = holder.session ? session?.expiresAt : holder.expiresAt;
+  const expires = session ? `Session of ${session.owner} with ${countOf(session.leases, 'lock')}. Expires` : 'Expires';
+  const expiry = expiresAt ? html`${expires} at <${Time} at=${expiresAt} /> unless it is renewed.` : 'Lasts as long as its session.';
   return html`<div>
     <strong><${Owner} of=${holder} /></strong> <small>token <b class="token">${holder.fencingToken}</b>${modeOf(holder, permits)}, for <${Since} at=${holder.acquiredAt} /></small>
     <${Metadata} values=${holder.metadata} />
     <small class="lease">${holder.claimant ? 'Does not expire. The saga releases it.' : expiry}</small>
     ${holder.revocation && html`<${Note}>Revoked <${Since} at=${holder.revocation.requestedAt} suffix=" ago" />: ${holder.revocation.reason}.
-      It ends at <${Time} at=${holder.revocation.deadline} /> at the latest.<//>`}
+      ${' '}It cannot be renewed after <${Time} at=${holder.revocation.deadline} />, and ends when it is released or expires.
+      ${' '}Only Break ends it at once.<//>`}
   </div>`;
 }
 
 function Actions({ name, holder: { owner, fencingToken, revocation, claimant } }) {
   const path = `/v1/locks/${encode(name)}`;
-  const revoke = () => confirmAction({
+  const revoke = () => ({
     title: `Revoke the lock of ${owner}`,
-    text: html`<p>${owner} is notified when it next renews the lock. It can finish its work until the grace period ends.</p>`,
-    fields: html`<label>Grace period in seconds<input name="grace" type="number" min="0" max="86400" value="60" required /></label>`,
+    text: html`<p>${owner} is notified when it next renews the lock. It can go on renewing until the grace period ends.
+      ${' '}The lock then stays held until it is released or expires.</p>`,
+    fields: html`<label>Grace period in seconds<input name="grace" type="number" min="0" max="86400" defaultValue="60" required /></label>`,
     reason: 'required',
     button: 'Revoke',
-    run: ({ reason, grace }) => execute('POST', `${path}/revocations`, { fencingToken, reason, graceSeconds: Number(grace) }),
-    done: 'The lock was revoked.',
+    run: ({ reason, grace }, { execute }) => execute('POST', `${path}/revocations`, { fencingToken, reason, graceSeconds: Number(grace) }),
+    done: `The lock was revoked. ${owner} holds it until it is released or expires.`,
   });
-  const breakLock = () => confirmAction({
+  const breakLock = () => ({
     title: `Break the lock of ${owner}`,
     text: claimant ? html`<p>${owner} begins no further step under the lock, and the next request in the queue gets it.
       <b>A step that was already sent may still take effect.</b></p>` : html`<p>The next request in the queue gets the lock immediately. <b>${owner} may continue to work</b> until it notices.
@@ -94,10 +98,10 @@ function Actions({ name, holder: { owner, fencingToken, revocation, claimant } }
     reason: 'required',
     button: 'Break lock',
     isDangerous: true,
-    run: ({ reason }) => execute('DELETE', `${path}/holder`, { reason }, { 'If-Match': `"${fencingToken}"` }),
+    run: ({ reason }, { execute }) => execute('DELETE', `${path}/holder`, { reason }, { 'If-Match': `"${fencingToken}"` }),
     done: 'The lock was broken.',
   });
   const needs = `locks:operate:${name}`;
-  return html`${!claimant && html`<${ActionButton} needs=${needs} disabled=${Boolean(revocation)} onClick=${revoke}>Revoke…<//>`}
-    <${ActionButton} needs=${needs} class="danger" onClick=${breakLock}>Break…<//>`;
+  return html`${!claimant && !revocation && html`<${Action} name="lock-revoke" needs=${needs} confirm=${revoke}>Revoke…<//>`}
+    <${Action} name="lock-break" needs=${needs} class="danger" confirm=${breakLock}>Break…<//>`;
 }

@@ -4,7 +4,7 @@ import { JsonPreview } from '../components/json.js';
 import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
 import { Status, StatusRow } from '../components/status.js';
-import { useData } from '../lib/data.js';
+import { useOverview } from '../lib/catalog.js';
 import { useObservable } from '../lib/observable.js';
 import { route, setFilter } from '../lib/route.js';
 import { curl } from '../lib/shell.js';
@@ -18,7 +18,7 @@ export function Locks() {
 }
 
 function List({ filter: { state = 'held', prefix } }) {
-  const counts = useData('/v1/overview', 2).data?.locks;
+  const counts = useOverview().data?.locks;
   const list = useList('/v1/locks', { state: state === 'all' ? '' : state, prefix }, 1);
   return html`
     <${ListHeader} title="Locks">

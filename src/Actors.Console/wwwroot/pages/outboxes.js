@@ -1,8 +1,8 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall } from '../components/controls.js';
-import { Loading, Problem } from '../components/feedback.js';
+import { Action } from '../components/action.js';
+import { ApiCall } from '../components/controls.js';
+import { NoData } from '../components/feedback.js';
 import { DetailsTable } from '../components/layout.js';
-import { execute, useData } from '../lib/data.js';
+import { useData } from '../lib/data.js';
 import { encode } from '../lib/route.js';
 import { Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
@@ -16,21 +16,19 @@ import { html } from '../lib/ui.js';
 
 const path = '/v1/outboxes';
 
-export const silenceAdvice = 'Start its application. If that runs, see its log, and check its database.';
+const silenceAdvice = 'Start its application. If that runs, see its log, and check its database.';
 
-export const unreadableAdvice = "Messages wait there, and failed ones are not listed. The application's log has the cause.";
-
-/** While messages have failed, each request makes every instance of their application read its database. */
-export const useOutboxes = () => useData(path, 5);
+const unreadableAdvice = "Messages wait there, and failed ones are not listed. The application's log has the cause.";
 
 /** The failed messages of all applications. The overview leads here. */
 export function Outboxes() {
-  const { data, problem, isLoading } = useOutboxes();
+  // While messages have failed, each request makes every instance of their application read its database.
+  const view = useData(path, 5);
+  const { data } = view;
   return html`<article class="details outboxes">
     <header class="details-header"><h1>Failed outbox messages</h1>
       <p class="sentence">Applications have saved these messages with their own rows, and could not deliver them.</p></header>
-    <${Problem} problem=${problem} />
-    ${isLoading && html`<${Loading} />`}
+    ${!data && html`<${NoData} view=${view} />`}
     ${data?.items.length === 0 && html`<p class="soft">No outbox has reported a failed message.</p>`}
     ${data?.items.map((/** @type {Outbox} */ outbox) => html`<section class="block" key=${outbox.name}><h2>${outbox.name}</h2>
       ${!outbox.answering && html`<${Silence} outbox=${outbox} />`}
@@ -72,13 +70,14 @@ function Message({ outbox, message: { id, target, name, attempts, code, detail, 
   /**
    * @param {string} verb
    * @param {{ text: unknown, button: string, isDangerous: boolean, done: string }} options
+   * @returns {() => import('../components/action-dialog.js').Confirmation}
    */
-  const act = (verb, options) => () => confirmAction({
+  const act = (verb, options) => () => ({
     ...options,
     title: `${options.button} ${subject}`,
     reason: 'optional',
     reasonPlace: "Written to the application's log",
-    run: ({ reason }) => execute('POST', `${path}/${encode(outbox)}/messages/${id}/actions/${verb}`, { reason: reason || undefined }),
+    run: (values, { execute }) => execute('POST', `${path}/${encode(outbox)}/messages/${id}/actions/${verb}`, values),
   });
   const retry = act('retry', {
     text: html`<p>${retryRisks.get(code) ?? 'The message is tried again now. If it fails again, it stays in the list.'}</p>`,
@@ -95,6 +94,6 @@ function Message({ outbox, message: { id, target, name, attempts, code, detail, 
   return html`<tr><td class="text"><b>${target}</b> ${name || 'start'}<${Sender} tenant=${tenant} context=${context} /></td>
     <td class="text"><b>${code}</b> ${detail}</td>
     <td class="w1 number">${attempts}</td>
-    <td class="number"><${ActionButton} needs=${needs} onClick=${retry}>Retry…<//>
-      ${' '}<${ActionButton} needs=${needs} class="danger" onClick=${drop}>Drop…<//></td></tr>`;
+    <td class="number"><${Action} name="outbox-retry" needs=${needs} confirm=${retry}>Retry…<//>
+      ${' '}<${Action} name="outbox-drop" needs=${needs} class="danger" confirm=${drop}>Drop…<//></td></tr>`;
 }

@@ -1,9 +1,9 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall, Properties } from '../components/controls.js';
+import { Action } from '../components/action.js';
+import { ApiCall, Properties } from '../components/controls.js';
+import { RecordEvents } from '../components/history.js';
 import { DetailsHeader, NoDetails } from '../components/layout.js';
-import { RecentEvents } from '../components/recent-events.js';
 import { StatusIcon } from '../components/status.js';
-import { execute, useData } from '../lib/data.js';
+import { useData } from '../lib/data.js';
 import { encode } from '../lib/route.js';
 import { Since, Time } from '../lib/time.js';
 import { html } from '../lib/ui.js';
@@ -12,10 +12,11 @@ import { Terms } from './role-terms.js';
 /** A role: its leaders, its candidates and its past terms. */
 export function Role({ name }) {
   const path = `/v1/roles/${encode(name)}`;
-  const { data: role, problem } = useData(path, 2);
+  const view = useData(path, 2);
+  const { data: role } = view;
   const terms = useData(`${path}/terms`, 2).data?.items;
   const policy = useData(`${path}/policy`, 30).data;
-  if (!role) return html`<${NoDetails} kind="Role" name=${name} problem=${problem} />`;
+  if (!role) return html`<${NoDetails} kind="Role" name=${name} view=${view} />`;
   const { leaders, candidates } = role;
   return html`
     <${DetailsHeader} kind="Role" name=${name} status=${html`<${Summary} role=${role} lastTerm=${terms?.[0]} />`}>
@@ -30,7 +31,7 @@ export function Role({ name }) {
         <strong>${candidate.id}</strong> <small>candidate for <${Since} at=${candidate.since} />${candidate.priority ? `, priority ${candidate.priority}` : ''}</small></div></li>`)}
     </ol>
     ${terms?.length > 0 && html`<${Terms} role=${role} terms=${terms} />`}
-    <${RecentEvents} kind="role" name=${name} onlyByCallers />
+    <${RecordEvents} kind="role" name=${name} />
     ${policy && html`<section class="block"><h2>Policy</h2><${Properties} values=${{
       selection: policy.selection,
       'leaders at a time': policy.seats,
@@ -55,31 +56,32 @@ const Leader = ({ leader: { candidate, term, priority, value, metadata, labels, 
   ${yieldRequested && html`<p class="note"><${StatusIcon} status="waiting" /><span>
     Asked to resign: ${yieldRequested.detail ?? 'the policy prefers another candidate'}.
     ${yieldRequested.successor && html` Next leader: <b>${yieldRequested.successor}</b>.`}
-    ${yieldRequested.until && html` Its term ends at <${Time} at=${yieldRequested.until} /> at the latest.`}</span></p>`}
+    ${yieldRequested.until && html` It cannot renew after <${Time} at=${yieldRequested.until} />.`}
+    ${' '}The term ends when it resigns or expires. Only End term ends it at once.</span></p>`}
 </div>`;
 
 function Actions({ path, name, leader: { candidate, term, yieldRequested }, candidates }) {
-  const handOver = () => confirmAction({
+  const handOver = () => ({
     title: `Hand over from ${candidate}`,
     text: html`<p>${candidate} is asked to finish its work and resign. Then the next leader is elected.</p>`,
     fields: html`<label>Next leader<select name="successor"><option value="">As the policy selects</option>
       ${candidates.map(({ id }) => html`<option key=${id}>${id}</option>`)}</select></label>`,
     reason: 'required',
     button: 'Hand over',
-    run: ({ reason, successor }) => execute('POST', `${path}/handovers`, { reason, successor: successor || undefined }, { 'If-Match': `"${term}"` }),
+    run: (values, { execute }) => execute('POST', `${path}/handovers`, values, { 'If-Match': `"${term}"` }),
     done: 'The leader was asked to resign.',
   });
-  const endTerm = () => confirmAction({
+  const endTerm = () => ({
     title: `End the term of ${candidate}`,
     text: html`<p>The next candidate becomes the leader immediately. <b>${candidate} may continue to work</b> until its next heartbeat.
       Only resources that check the term are protected from it.</p>`,
     reason: 'required',
     button: 'End term',
     isDangerous: true,
-    run: ({ reason }) => execute('DELETE', `${path}/leader`, { reason }, { 'If-Match': `"${term}"` }),
+    run: (values, { execute }) => execute('DELETE', `${path}/leader`, values, { 'If-Match': `"${term}"` }),
     done: `Term ${term} has ended.`,
   });
   const needs = `roles:operate:${name}`;
-  return html`<${ActionButton} needs=${needs} disabled=${Boolean(yieldRequested)} onClick=${handOver}>Hand over…<//>
-    <${ActionButton} needs=${needs} class="danger" onClick=${endTerm}>End term…<//>`;
+  return html`${!yieldRequested && html`<${Action} name="role-hand-over" needs=${needs} confirm=${handOver}>Hand over…<//>`}
+    <${Action} name="role-end-term" needs=${needs} class="danger" confirm=${endTerm}>End term…<//>`;
 }

@@ -1,15 +1,18 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, Choice, FilterField } from '../components/controls.js';
+import { Action } from '../components/action.js';
+import { confirmBulk, total } from '../components/bulk.js';
+import { Choice, FilterField } from '../components/controls.js';
 import { Empty } from '../components/feedback.js';
 import { ListHeader, RowLink, Split } from '../components/layout.js';
 import { ListTable, useList } from '../components/list.js';
 import { Status, sagaStatus } from '../components/status.js';
-import { useCatalog } from '../lib/catalog.js';
-import { execute, useData } from '../lib/data.js';
+import { useCatalog, useOverview } from '../lib/catalog.js';
+import { useData } from '../lib/data.js';
 import { useObservable } from '../lib/observable.js';
+import { useRefusal } from '../lib/rights.js';
 import { query, route, setFilter } from '../lib/route.js';
 import { Since } from '../lib/time.js';
 import { html } from '../lib/ui.js';
+import { countOf, formatCount } from '../lib/words.js';
 import { PurgeTaggedSagas } from './purge-actions.js';
 import { Saga } from './saga.js';
 
@@ -21,14 +24,18 @@ export function Sagas() {
 }
 
 function List({ filter }) {
-  const { status = 'all', definition, step, code, tag, prefix } = filter;
+  const { status = 'all', step, code, tag, prefix } = filter;
+  const { definitions } = useCatalog();
+
+  // A caller with rights for some definitions cannot list all sagas.
+  const mayListAll = !useRefusal('sagas:see:*');
+  const definition = filter.definition ?? (mayListAll ? undefined : definitions[0]);
   const others = { definition, step, code, tag, prefix };
   const isFiltered = Object.values(others).some(Boolean);
-  const overview = useData('/v1/overview', 2).data;
-  const all = overview?.sagas;
-  const matching = useData(isFiltered ? `/v1/sagas/count${query(others)}` : null, 5).data?.byStatus;
-  const counts = isFiltered ? matching : all;
-  const { definitions } = useCatalog();
+  const overview = useOverview().data;
+  const isCounted = useRefusal('cluster:see:*') || isFiltered;
+  const matching = useData(isCounted ? `/v1/sagas/count${query(others)}` : null, 5).data?.byStatus;
+  const counts = isCounted ? matching : overview?.sagas;
   const wanted = { ...others, status: status === 'all' ? '' : status, view: 'summary' };
   const newest = useList('/v1/sagas', { ...wanted, order: 'started-last' }, 2);
 
@@ -42,14 +49,14 @@ function List({ filter }) {
       <${Choice} label="Status" value=${status} onChange=${next => setFilter({ status: next })} options=${[{ value: 'all', text: 'All' }, ...options]} />
       <div class=${isFiltered ? 'filters used' : 'filters'}>
         <label>Definition <select value=${definition ?? ''} onChange=${event => setFilter({ definition: event.target.value })}>
-          <option value="">all</option>${[...new Set([...definitions, definition].filter(Boolean))].map(name => html`<option key=${name}>${name}</option>`)}</select></label>
+          ${mayListAll && html`<option value="">all</option>`}${[...new Set([...definitions, definition].filter(Boolean))].map(name => html`<option key=${name}>${name}</option>`)}</select></label>
         <${FilterField} value=${prefix} label="Id begins with" onChange=${next => setFilter({ prefix: next })} />
         <${FilterField} value=${step} label="Current step" onChange=${next => setFilter({ step: next })} />
         <${FilterField} value=${code} label="Error code" onChange=${next => setFilter({ code: next })} />
         <${FilterField} value=${tag} label="Tag" onChange=${next => setFilter({ tag: next })} />
         ${tag && html`<${PurgeTaggedSagas} tag=${tag} definition=${definition} />`}
-        ${status === 'stuck' && counts?.stuck > 1 && html`<${ActionButton}
-          needs=${`sagas:operate:${definition ? `${definition}/${prefix ?? ''}` : ''}*`} class="end" onClick=${() => retryAll(counts.stuck, others)}>Retry all ${counts.stuck}…<//>`}
+        ${status === 'stuck' && counts?.stuck > 1 && html`<${Action} name="sagas-retry"
+          needs=${`sagas:operate:${definition ? `${definition}/${prefix ?? ''}` : ''}*`} class="end" confirm=${() => retryAll(others)}>Retry all ${formatCount(counts.stuck)}…<//>`}
       </div>
     <//>
     ${isUnordered && !list.problem && html`<p class="more soft">These sagas are in the order of their ids. ${newest.problem.detail}</p>`}
@@ -95,30 +102,26 @@ function explain(count, skipped) {
 const mayConfirm = ({ definition, step, code }) => Boolean(definition && step) && code === 'doubt-expired';
 
 /** Retries all stuck sagas that match the filter, also those that the list does not show. */
-const retryAll = (count, filter) => confirmAction({
-  title: `Retry ${count} sagas`,
-  text: html`<p>Each saga repeats the step at which it is stuck. If the cause still exists, it gets stuck again.</p>
-    ${mayConfirm(filter) ? html`<p>The target has forgotten these calls, so a repeat could execute them twice.</p>
-      <p>Look them up there, and first mark those as done that were executed. A saga that compensates skips the undo of its call.</p>`
-    : html`<p>Sagas with the error restored are skipped, unless you filter by that code.</p>
-      <p>So are those with doubt-expired, unless you filter by that code, a definition and a step.</p>`}`,
-  fields: mayConfirm(filter) && html`<label class="check"><input type="checkbox" name="notExecuted" value=${filter.step} required />
-    None of these calls was executed</label>`,
-  reason: 'optional',
-  button: 'Retry all',
-  run: async ({ reason, notExecuted }) => {
-    const body = { reason: reason || undefined, notExecuted };
-    let cursor, refused = 0;
-    const skipped = [];
-    do {
-      const { data, problem } = await execute('POST', `/v1/sagas/actions/retry${query({ ...filter, cursor })}`, body);
-      if (problem) return { problem };
-      cursor = data.nextCursor;
-      refused += data.notChanged;
-      skipped.push(...data.skipped ?? []);
-    } while (cursor);
-
-    return refused === 0 ? {} : { problem: { title: `${refused} sagas were not retried.`, detail: explain(refused, skipped) } };
+const retryAll = filter => confirmBulk({
+  list: '/v1/sagas',
+  verb: 'retry',
+  filter: { ...filter, status: 'stuck' },
+  ask: count => ({
+    title: `Retry ${countOf(count, 'saga')}`,
+    text: html`<p>Each saga repeats the step at which it is stuck. If the cause still exists, it gets stuck again.</p>
+      ${mayConfirm(filter) ? html`<p>The target has forgotten these calls, so a repeat could execute them twice.</p>
+        <p>Look them up there, and first mark those as done that were executed. A saga that compensates skips the undo of its call.</p>`
+      : html`<p>Sagas with the error restored are skipped, unless you filter by that code.</p>
+        <p>So are those with doubt-expired, unless you filter by that code, a definition and a step.</p>`}`,
+    fields: mayConfirm(filter) && html`<label class="check"><input type="checkbox" name="notExecuted" value=${filter.step} required />
+      None of these calls was executed</label>`,
+    reason: 'optional',
+    button: 'Retry all',
+  }),
+  body: values => values,
+  report: pages => {
+    const [retried, refused] = [total(pages, page => page.changed), total(pages, page => page.notChanged)];
+    const skipped = pages.flatMap(page => page.skipped ?? []);
+    return { text: `Retried: ${formatCount(retried)}. ${explain(refused, skipped)}`.trim(), handled: retried + refused };
   },
-  done: 'All sagas are retried.',
 });

@@ -1,19 +1,21 @@
-import { confirmAction } from '../components/action-dialog.js';
-import { ActionButton, ApiCall } from '../components/controls.js';
+import { Action } from '../components/action.js';
+import { ApiCall } from '../components/controls.js';
+import { RecordEvents } from '../components/history.js';
 import { DetailsHeader, DetailsTable, NoDetails } from '../components/layout.js';
-import { RecentEvents } from '../components/recent-events.js';
-import { Status } from '../components/status.js';
-import { execute, useData } from '../lib/data.js';
+import { Status, jobStatuses, sagaStatus } from '../components/status.js';
+import { useData } from '../lib/data.js';
 import { encode, link } from '../lib/route.js';
-import { Time, duration } from '../lib/time.js';
+import { Time, duration, zonedTime } from '../lib/time.js';
 import { html } from '../lib/ui.js';
 
+/** @import { Confirmation } from '../components/action-dialog.js' */
 /**
  * @typedef {object} Run
  * @property {string} id
  * @property {string} dueAt
  * @property {'pending' | 'done' | 'skipped' | 'failed' | 'waiting'} status
  * @property {string} [saga]
+ * @property {string} [outcome] The status of the job or saga that it has started.
  * @property {number} missed
  * @property {string} [code]
  * @property {string} [detail]
@@ -27,6 +29,7 @@ import { html } from '../lib/ui.js';
  * @property {string} [meaning]
  * @property {string} [warning]
  * @property {boolean} [orphaned]
+ * @property {boolean} [failing]
  * @property {string} [startsAt]
  * @property {string} [endsAt]
  * @property {string} [cron]
@@ -46,11 +49,12 @@ const problems = { pending: 'retrying', done: 'active', skipped: 'last run skipp
  * Returns a schedule's icon and text.
  * @param {ScheduleBody} schedule
  */
-export function scheduleStatus({ status, warning, orphaned, runs: [last] }) {
+export function scheduleStatus({ status, warning, orphaned, failing, runs: [last] }) {
   if (status === 'paused') return { status: orphaned ? 'attention' : 'stopped', text: orphaned ? 'paused, not registered' : 'paused' };
   if (orphaned) return { status: 'attention', text: 'not registered' };
   if (last?.code === 'earlier-run-fails') return { status: 'attention', text: 'blocked by a failing run' };
   if (last?.code) return { status: 'attention', text: problems[last.status] };
+  if (failing) return { status: 'attention', text: 'its runs fail' };
   if (warning) return { status: 'attention', text: 'check its times' };
   return status === 'ended' ? { status: 'done', text: 'ended' } : { status: 'active', text: 'active' };
 }
@@ -76,8 +80,9 @@ function targetOf({ to: { job, saga, command } }) {
  */
 export function Schedule({ name }) {
   const path = `/v1/schedules/${encode(name)}`;
-  const { data, problem } = useData(path, 2);
-  if (!data) return html`<${NoDetails} kind="Schedule" name=${name} problem=${problem} />`;
+  const view = useData(path, 2);
+  const { data } = view;
+  if (!data) return html`<${NoDetails} kind="Schedule" name=${name} view=${view} />`;
   const schedule = /** @type {ScheduleBody} */ (data);
   const { status, text } = scheduleStatus(schedule);
   const sentence = html`<${Status} status=${status}><b>${text}</b><//>${schedule.reason ? `: ${schedule.reason}` : '.'}
@@ -92,11 +97,12 @@ export function Schedule({ name }) {
     ${!!schedule.tags?.length && html`<p class="soft">Tags: ${schedule.tags.join(', ')}</p>`}
     ${schedule.meaning && html`<${When} schedule=${schedule} />`}
     ${schedule.next.length > 0 && html`<section class="block"><h2>Next runs</h2>
-      <ul class="recent">${schedule.next.map(at => html`<li key=${at}><${Time} at=${at} /></li>`)}</ul></section>`}
+      <ul class="recent">${schedule.next.map(at => html`
+        <li key=${at}>${zonedTime(at, schedule.timeZone ?? 'UTC')} <small>your time: <${Time} at=${at} /></small></li>`)}</ul></section>`}
     ${schedule.runs.length > 0 && html`<section class="block"><h2>Last runs</h2><${DetailsTable} label="Last runs">
       <thead><tr><th>Due</th><th>Status</th><th>Details</th></tr></thead>
       <tbody>${schedule.runs.map(run => html`<${RunRow} key=${run.id} run=${run} job=${schedule.to.job?.name} />`)}</tbody><//></section>`}
-    <${RecentEvents} kind="schedule" name=${name} onlyByCallers=${true} />
+    <${RecordEvents} kind="schedule" name=${name} />
     <${ApiCall} path=${path} />`;
 }
 
@@ -115,33 +121,50 @@ function When({ schedule: { meaning, startsAt, endsAt, catchUp } }) {
 function Actions({ schedule: { name, status }, path }) {
   const needs = `schedules:operate:${name}`;
 
-  /** @type {(verb: string, button: string, text: string, done: string) => unknown} */
-  const action = (verb, button, text, done) => {
-    const confirm = () => confirmAction({
-      title: `${button}: ${name}`,
-      text: html`<p>${text}</p>`,
-      button,
-      reason: 'optional',
-      run: values => execute('POST', `${path}/actions/${verb}`, { reason: values.reason || undefined }),
-      done,
-    });
-    return html`<${ActionButton} needs=${needs} onClick=${confirm}>${button}…<//>`;
-  };
+  /** @type {(verb: string, button: string, text: string, done: Confirmation['done']) => () => Confirmation} */
+  const ask = (verb, button, text, done) => () => ({
+    title: `${button}: ${name}`,
+    text: html`<p>${text}</p>`,
+    button,
+    reason: 'optional',
+    run: (values, { execute }) => execute('POST', `${path}/actions/${verb}`, values),
+    done,
+  });
+  const run = ask('run', 'Run now', 'It runs once. Its next runs stay as they are.', describeRun);
+  const resume = ask('resume', 'Resume', 'It continues with its next occurrence.', 'The schedule continues.');
+  const pause = ask('pause', 'Pause', 'Occurrences during the pause are left out.', 'The schedule is paused.');
   return html`
-    ${action('run', 'Run now', 'It runs once. Its next runs stay as they are.', 'The run has begun.')}
+    <${Action} name="schedule-run" needs=${needs} confirm=${run}>Run now…<//>
     ${status === 'paused'
-      ? action('resume', 'Resume', 'It continues with its next occurrence.', 'The schedule continues.')
-      : action('pause', 'Pause', 'Occurrences during the pause are left out.', 'The schedule is paused.')}`;
+      ? html`<${Action} name="schedule-resume" needs=${needs} confirm=${resume}>Resume…<//>`
+      : html`<${Action} name="schedule-pause" needs=${needs} confirm=${pause}>Pause…<//>`}`;
+}
+
+/** @param {ScheduleBody} schedule */
+const describeRun = ({ runs: [last] }) => last?.code
+  ? `The run was not done: ${last.detail ?? last.code}`
+  : 'The run was requested. Last runs shows what becomes of it.';
+
+/**
+ * A run's icon and text. One that has started a job or a saga is only as good as that.
+ * @param {Run} run
+ */
+function runStatus({ status, saga, outcome }) {
+  if (!saga || status !== 'done') return { status: runIcons[status], text: status };
+  if (!outcome) return { status: 'none', text: 'started' };
+  return { status: /** @type {Record<string, string>} */ (jobStatuses)[outcome] ?? sagaStatus({ status: outcome }).status, text: outcome };
 }
 
 /** @param {{ run: Run, job?: string }} props */
-function RunRow({ run: { id, dueAt, status, saga, missed, code, detail }, job }) {
+function RunRow({ run, job }) {
+  const { id, dueAt, status, saga, missed, code, detail } = run;
+  const shown = runStatus(run);
   const section = saga === job ? 'jobs' : 'sagas';
   const isStarted = saga && status === 'done';
   const notes = [detail ?? code, missed > 0 && `It stands for ${missed.toLocaleString('en')} missed before it.`].filter(Boolean).join(' ');
   return html`<tr>
     <td class="soft"><${Time} at=${dueAt} /></td>
-    <td><${Status} status=${runIcons[status]}>${isStarted ? 'started' : status}<//></td>
+    <td><${Status} status=${shown.status}>${shown.text}<//></td>
     <td class="cut rest" title=${notes}>${isStarted && html`<a href=${link(section, [saga, id])}>${id}</a> `}${notes}</td>
   </tr>`;
 }
