@@ -45,18 +45,29 @@ public sealed class NginxServer : ServerProcess
 
     /// <summary>Starts one; null when the program is missing (say <see cref="ServerBinaries.NginxMissing"/> and skip).</summary>
     public static Task<NginxServer?> TryStartAsync(IEnumerable<int> frontPorts, CancellationToken cancellationToken)
-        => TryStartAsync(frontPorts, File.ReadAllText(FindConfiguration()), cancellationToken);
+        => TryStartAsync(frontPorts, File.ReadAllText(FindConfiguration()), pem: null, cancellationToken);
 
     /// <summary>Starts one that has nothing but <c>proxy_pass</c>, and so the defaults of nginx.</summary>
     public static Task<NginxServer?> TryStartPlainAsync(int port, CancellationToken cancellationToken) => TryStartAsync(
-        [port], $$"""server { listen ACTORS_LISTEN; location / { proxy_pass http://127.0.0.1:{{port}}; } }""", cancellationToken);
+        [port], $$"""server { listen ACTORS_LISTEN; location / { proxy_pass http://127.0.0.1:{{port}}; } }""", pem: null, cancellationToken);
 
-    private static async Task<NginxServer?> TryStartAsync(IEnumerable<int> frontPorts, string site, CancellationToken cancellationToken)
+    /// <summary>Starts one that speaks HTTPS. <see cref="Http"/> cannot call it.</summary>
+    public static Task<NginxServer?> TryStartWithTlsAsync(
+        IEnumerable<int> frontPorts, (string Certificate, string Key) pair, CancellationToken cancellationToken)
+    {
+        const string Listen = "ACTORS_LISTEN ssl; ssl_certificate tls.pem; ssl_certificate_key tls.pem;";
+        var site = File.ReadAllText(FindConfiguration()).Replace("ACTORS_LISTEN;", Listen, StringComparison.Ordinal);
+        return TryStartAsync(frontPorts, site, pair.Certificate + pair.Key, cancellationToken);
+    }
+
+    private static async Task<NginxServer?> TryStartAsync(
+        IEnumerable<int> frontPorts, string site, string? pem, CancellationToken cancellationToken)
     {
         if (ServerBinaries.FindNginx() is not { } program) return null;
         var server = new NginxServer(program, frontPorts, site);
         try
         {
+            if (pem is not null) await File.WriteAllTextAsync(Path.Combine(server.Folder, "tls.pem"), pem, cancellationToken);
             await server.StartAsync(cancellationToken);
             return server;
         }

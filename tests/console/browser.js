@@ -21,13 +21,21 @@ const hasAddressBar = !executablePath.endsWith('headless-shell');
 if (hasAddressBar) args.push(await disableFeatures());
 
 export const browser = await chromium.launch({ executablePath, args });
-const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Zurich', permissions: ['clipboard-read', 'clipboard-write'] });
+export const context = await browser.newContext({
+  locale: 'en-GB',
+  timezoneId: 'Europe/Zurich',
+  permissions: ['clipboard-read', 'clipboard-write'],
+  ignoreHTTPSErrors: true,
+});
 context.setDefaultTimeout(60_000);
+
+/** The headers of every call. */
+export const credentials = {};
 
 /** Calls the API. */
 export async function call(method, path, body = undefined, headers = {}) {
   const type = body === undefined ? {} : { 'Content-Type': 'application/json' };
-  const response = await fetch(url + path, { method, headers: { ...type, ...headers }, body: body === undefined ? undefined : JSON.stringify(body) });
+  const response = await fetch(url + path, { method, headers: { ...credentials, ...type, ...headers }, body: body === undefined ? undefined : JSON.stringify(body) });
   const text = await response.text();
   assert.ok(response.status < 500, `${method} ${path}: ${response.status} ${text}`);
   return { status: response.status, body: text && JSON.parse(text) };

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import test from 'node:test';
 import { call, guardedUrl, open, output, ownerToken, sees } from './browser.js';
-import { check } from './pages.js';
+import { check } from './check.js';
 import { ask, openAs } from './sign-in.js';
 
 /** A payment service that loses its first reply, and then answers 409. Returns its address, and the keys that it gets. */

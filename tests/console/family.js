@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, go, guardedUrl, open, output, sees } from './browser.js';
-import { check } from './pages.js';
+import { check } from './check.js';
 import { openAs } from './sign-in.js';
 
 const kitchen = 'kitchen-<b>roma';

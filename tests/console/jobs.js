@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, go, open, output, respond, sees } from './browser.js';
-import { check } from './pages.js';
+import { check } from './check.js';
 
 const enqueueLater = async (/** @type {string} */ id, /** @type {string[]} */ tags) => {
   const job = { input: { path: `<i>${id}.csv` }, tags, delaySeconds: 86400 };

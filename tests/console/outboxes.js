@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { open, output, respond, sees } from './browser.js';
-import { check } from './pages.js';
+import { check } from './check.js';
 
 // OutboxOperatorTests has the server's side.
 const reportedAt = new Date().toISOString();

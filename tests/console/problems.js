@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, go, open, output, respond, sees, url } from './browser.js';
-import { check } from './pages.js';
+import { check } from './check.js';
 
 const problem = (status, title) => ({ status, title, detail: 'Because of the test.', code: 'test', traceId: 'trace-1' });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, open, output, respond, sees } from './browser.js';
-import { check } from './pages.js';
+import { check } from './check.js';
 
 const at = '2026-01-01T00:00:00Z';
 const charge = { step: 'charge', item: 2, undo: false, inDoubt: true, kind: 'http', method: 'POST', url: 'https://pay.example/charges' };

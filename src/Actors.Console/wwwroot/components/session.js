@@ -19,7 +19,10 @@ export function Session() {
     ${canSignOut && html`<button type="button" onClick=${signOut}>Sign out</button>`}</p>`;
 }
 
-/** Replaces every page while the server does not accept the user. */
+/**
+ * Replaces every page while the server does not accept the user.
+ * @param {{ login: string }} props
+ */
 export function SignIn({ login }) {
   // The page comes back if the user signs in elsewhere.
   useData('/v1/caller', 60);
@@ -49,7 +52,7 @@ const askForToken = () => confirmAction({
  */
 async function signIn(token) {
   const response = await request('POST', path, { headers: { Authorization: `Bearer ${token}` }, seconds });
-  if (response.status === 401 && !response.problem.code) {
+  if (response.status === 401 && !response.problem?.code) {
     return { problem: { title: 'The token was not accepted.', detail: 'It is incomplete, has expired, or is not for this application.' } };
   }
 

@@ -87,6 +87,10 @@ class Resource {
     return isTransient(status) ? retryAfter : interval;
   }
 
+  /**
+   * @param {import('./api.js').Answer} answer
+   * @param {number} took
+   */
   confirm({ status, data, text, etag }, took) {
     if (scans.paths.test(this.path)) this.restsUntil = this.loadedAt + Math.min(took * scans.factor, scans.restMax);
     this.confirmedAt = this.loadedAt;

@@ -97,7 +97,8 @@ function describe({ status, name, prefix, code, tag, due }) {
  * @param {string} what
  * @param {Unchanged[]} jobs
  */
-const describeUnchanged = (what, jobs) => jobs.length > 0 && `Not ${what}: ${formatCount(jobs.length)}. One is ${jobs[0].id}. ${jobs[0].detail}`;
+const describeUnchanged = (what, jobs) => jobs.length > 0
+  && `Not ${what}: ${formatCount(jobs.length)}. One is ${jobs[0].id}. ${jobs[0].detail}`;
 
 /** @param {Filter} filter */
 const retryAll = filter => confirmBulk({

@@ -87,7 +87,8 @@ function Row({ jobs, isAlone }) {
     <td class="w3 number">${lastMinute === undefined ? '' : format(lastMinute)}</td>
     <td class=${isAlone ? 'number' : 'w1 number'}>${pause
       ? html`<${Action} name="job-class-resume" needs=${needs} aria-label=${`Resume ${name}`} confirm=${() => resume(jobs)}>Resume…<//>`
-      : html`<${Action} name="job-class-pause" needs=${needs} aria-label=${`Pause ${name}`} confirm=${() => askToPause(jobs)}>Pause…<//>`}</td>
+      : html`<${Action} name="job-class-pause" needs=${needs} aria-label=${`Pause ${name}`} confirm=${() => askToPause(jobs)}
+        >Pause…<//>`}</td>
   </tr>`;
 }
 

@@ -27,7 +27,8 @@ const purging = (path, title, text) => ({
 
 /** @param {{ type: string, id: string, path: string }} props */
 export function PurgeEntity({ type, id, path }) {
-  const purge = purging(`${path}/purge`, `Purge ${id}`, 'The entity is erased, with the contents of its events, receipts and dead letters.');
+  const text = 'The entity is erased, with the contents of its events, receipts and dead letters.';
+  const purge = purging(`${path}/purge`, `Purge ${id}`, text);
 
   /** @type {Confirmation['run']} */
   const run = async (values, tools) => {
@@ -57,7 +58,8 @@ export function PurgeTaggedSagas({ tag, definition }) {
     const { data, problem } = await request('POST', pathOf({ dryRun: true }), { headers, body: { reason: 'Count' }, seconds: 60 });
     if (problem) return { problem };
     const title = `Purge ${countOf(data.purged, 'saga or job', 'sagas and jobs')} with the tag ${tag}`;
-    const text = `All ended sagas and jobs ${definition ? `of ${definition} ` : ''}with this tag are erased, whatever else the list filters by.`;
+    const which = definition ? `of ${definition} ` : '';
+    const text = `All ended sagas and jobs ${which}with this tag are erased, whatever else the list filters by.`;
     return { ...purging(pathOf({ asOf: data.asOf }), title, text), done: report, result: () => null };
   };
   return html`<${Action} name="sagas-purge" needs=${`sagas:purge:${definition ? `${definition}/` : ''}*`} class="danger"

@@ -125,7 +125,9 @@ function retrying(saga) {
  */
 const NotExecuted = ({ saga, isRequired }) => html`<${CallList} saga=${saga} />
   <label class="check"><input type="checkbox" name="notExecuted" value=${saga.step} required=${isRequired} />
-    ${(saga.calls ?? []).filter(call => call.inDoubt).length > 1 ? 'None of these calls was executed' : 'This call was not executed'}</label>
+    ${(saga.calls ?? []).filter(call => call.inDoubt).length > 1
+      ? 'None of these calls was executed'
+      : 'This call was not executed'}</label>
   ${saga.error?.code?.startsWith('http-5') && html`<label class="check"><input type="checkbox" name="newKey" />
     Send it with a new key, because the service repeats a stored error</label>`}`;
 
