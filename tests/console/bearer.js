@@ -16,7 +16,7 @@ async function enter(page, token) {
 for (const [name, server] of [['plain', `${url}/jobs`], ['customized', `${customizedUrl}/jobs`]]) {
   test(`A user of the ${name} application signs in, sees live events, acts, and signs out`, async t => {
     const page = await open(t, '/events', { server, ownTab: true });
-    await sees(page, '.warning', 'You are not signed in.');
+    await sees(page, 'h1', 'You are not signed in.');
     await page.getByRole('button', { name: 'Sign in' }).click();
     await enter(page, 'wrong');
     await sees(page, 'dialog .problem', 'The token was not accepted.');
@@ -39,7 +39,7 @@ for (const [name, server] of [['plain', `${url}/jobs`], ['customized', `${custom
     assert.deepEqual(await page.context().cookies(), []);
 
     await page.getByRole('button', { name: 'Sign out' }).click();
-    await sees(page, '.problem', 'You are not signed in.');
+    await sees(page, 'h1', 'You are not signed in.');
     assert.equal(await page.evaluate(() => sessionStorage.length), 0);
   });
 

@@ -74,7 +74,7 @@ test('A class is paused, shows its backlog, and is resumed', async t => {
   await enqueue('p-1', 'paused.csv');
 
   await sees(page, '.class-name', /paused.*<b>The disk is full/s);
-  await sees(page, '.job-classes a[href*="scheduled"]', /^1$/);
+  await sees(page, '.job-classes a[href*="due=true"]', /^1$/);
   await page.getByRole('img', { name: /^[1-9]\d* succeeded and 1 failed/ }).waitFor();
   await check(page);
   await go(page, '/');
@@ -88,12 +88,10 @@ test('A class is paused, shows its backlog, and is resumed', async t => {
   await sees(page, 'tr', /paused.csv.*succeeded/s);
 });
 
-test('A class that is behind needs attention', async t => {
+test('A class that is behind shows its backlog', async t => {
   const counts = { waiting: 84211, running: 2, retrying: 0, failed: 0, succeededPerMinute: [3, 4], failedPerMinute: [0, 0] };
   const items = [{ name: 'letter', ageSeconds: 7500, behind: true, ...counts }];
-  const page = await open(t, '/', { before: tab => respond(tab, 'job-classes', 200, { items }) });
-
-  await page.locator('[aria-label="Needs attention"] a', { hasText: 'The jobs letter are behind' }).click();
+  const page = await open(t, '/jobs', { before: tab => respond(tab, 'job-classes', 200, { items }) });
 
   await sees(page, '.job-classes tr', /84,211\s*2 h 5 min/);
 });
@@ -128,7 +126,7 @@ test('Closing the dialog stops an action on many jobs before its next page', asy
     await tab.route('**/v1/jobs/actions/cancel*', async route => {
       pages++;
       await closed;
-      await route.fulfill({ json: { cancelled: 100, notCancelled: [], nextCursor: 'next' } });
+      await route.fulfill({ json: { cancelled: 100, stopping: 0, notCancelled: [], nextCursor: 'next' } });
     });
   };
   const page = await open(t, '/jobs?status=scheduled&name=contact-file', { before });
@@ -139,6 +137,6 @@ test('Closing the dialog stops an action on many jobs before its next page', asy
   await page.locator('dialog').waitFor({ state: 'detached' });
   close();
 
-  await sees(page, '.notification', 'Stopped. Jobs cancelled: 100.');
+  await sees(page, '.notification', 'Stopped. Cancelled: 100.');
   assert.equal(pages, 1);
 });

@@ -34,11 +34,11 @@ test('Long numbers are shown, edited and merged as they were written', async t =
 test('A long number in a command, its reply and its event keeps its digits', async t => {
   const page = await open(t, '/entities/counter/long');
   await call('POST', '/v1/entities/counter/long/commands/add', { amount: 1 });
-  await page.getByText('Send a command').click();
-  await page.locator('.command-form select').selectOption('add');
-  await page.locator('.command-form textarea').fill('{"amount": 9007199254740994}');
-  await page.getByRole('button', { name: 'Send' }).click();
-  await sees(page, '.command-form .json', '9007199254740995');
+  await page.getByRole('button', { name: 'Send a command…' }).click();
+  await page.locator('dialog select').selectOption('add');
+  await page.locator('dialog textarea:enabled').fill('{"amount": 9007199254740994}');
+  await page.getByRole('button', { name: 'Send', exact: true }).click();
+  await sees(page, 'dialog .json', '9007199254740995');
   await go(page, '/events');
   await sees(page, '.json-preview', '9007199254740995');
 });

@@ -7,7 +7,7 @@ import { copies, vendor } from './vendor.js';
 
 /** Each address with what it shows. */
 const pages = {
-  '/': ['main h1', '5 sagas, 1 role and 1 subscription need attention'],
+  '/': ['main h1', '4 problems need attention'],
   '/locks': ['td', 'deploy:checkout'],
   '/locks/deploy:checkout': ['.queue li', 'ci-4191'],
   '/leaders': ['td', 'mailer-a'],
@@ -24,7 +24,7 @@ const pages = {
   '/schedules': ['td', 'count-leap-days'],
   '/schedules/count-leap-days': ['.details li', '29 Feb'],
   '/events?type=saga-stuck': ['td', 'saga-stuck'],
-  '/events/page-on-call': ['.details td', 'The paging service has rejected the API key.'],
+  '/events/page-on-call': ['.failed-events li', 'The paging service has rejected the API key.'],
   '/cluster': ['td', 'active'],
 };
 
@@ -86,12 +86,12 @@ test('The cluster page leads to the dashboard of Orleans where it is served', as
 
 const member = (id, slots) => ({ id, role: 'member', slots, slotCount: 512, lockSlots: slots, lockSlotCount: 512, healthy: true });
 
-test('The cluster page shows the slots and the moves of a plan, and the overview its obstacle', async t => {
+test('The cluster page shows the slots and the moves of a plan', async t => {
   const spare = { ...member('c3', ''), role: 'spare', slotCount: 0, lockSlotCount: 0 };
   const move = { from: 'a1', to: 'b2', slots: '448-510', lockSlots: '7', stage: 'copying' };
   const before = page => respond(page, 'store', 200, {
     databases: [member('a1', '0-510,700'), member('b2', '511-699,701-1023'), spare], epoch: 0, holdSeconds: 0,
-    plan: { action: 'drain', database: 'a1', moved: 64, total: 576, startedAt: new Date(), obstacle: 'The disk is <b>full</b>.', move },
+    plan: { action: 'drain', database: 'a1', moved: 64, total: 576, startedAt: new Date(), move },
   });
   const page = await open(t, '/cluster', { before });
   await sees(page, '.store-plan', 'Draining a1: 64 of 576 slots have moved.');
@@ -99,43 +99,23 @@ test('The cluster page shows the slots and the moves of a plan, and the overview
   await sees(page, 'td', '512 0-510, 700');
   assert.equal(await page.locator('.slot-map .moving').count(), 4);
   await check(page);
-  await go(page, '/');
-  await sees(page, '.problems li', 'The disk is <b>full</b>.');
 });
 
-test('The overview and the cluster page show the last backup, a hold and a database that is down', async t => {
+test('The cluster page shows the last backup, sizes, a database that is down, and what the server has found', async t => {
   const page = await open(t, '/cluster');
   await sees(page, '.store', 'No backup is recorded.');
-  const ago = seconds => new Date(Date.now() - seconds * 1000);
-  await respond(page, 'store', 200, {
-    databases: [member('a1', '0-511'), { ...member('b2', '512-1023'), healthy: false, fault: 'It did <b>not</b> answer.' }],
-    epoch: 31e12, recoveredAt: ago(20), holdSeconds: 43, backupAt: ago(30 * 3600), backupAgeSeconds: 30 * 3600,
-  });
-  await sees(page, '.store', 'Last backup 30 h ago.');
-  await sees(page, '.store', 'granted for about 43 s');
-  await sees(page, 'td', 'down It did <b>not</b> answer.');
-  await check(page);
-  await go(page, '/');
-  for (const text of ['The database b2 is down', 'The store was restored', 'The last backup is old']) await sees(page, '.problems li', text);
-  await check(page);
-});
-
-test('The overview and the cluster page show a pause, sizes, and what endangers a database', async t => {
   const sizes = { records: { rows: 1200, bytes: 1536 }, receipts: { rows: 0, bytes: 0 }, events: { rows: 7, bytes: 3 * 2 ** 30 } };
-  const before = page => respond(page, 'store', 200, {
-    databases: [
-      { ...member('a1', '0-511'), sizes, writeFault: 'Its disk is <b>full</b>.', oldestTransactionSeconds: 3600 },
-      { ...member('b2', '512-1023'), sizes, freeBytes: 5 * 2 ** 20 },
-    ],
-    epoch: 31e12, recoveredAt: new Date(), holdSeconds: 5, paused: true,
+  await respond(page, 'store', 200, {
+    databases: [{ ...member('a1', '0-511'), sizes }, { ...member('b2', '512-1023'), healthy: false, fault: 'It did <b>not</b> answer.' }],
+    backupAt: new Date(Date.now() - 30 * 3600 * 1000),
   });
-  const page = await open(t, '/cluster', { before });
-  await sees(page, '.store', 'The store is paused.');
+  const finding = { code: 'database-down', severity: 'problem', cause: 'The database <b>b2 is down', advice: 'Start it.', count: 1 };
+  await respond(page, 'findings', 200, { items: [{ ...finding, subject: { kind: 'store' } }] });
+  await sees(page, '.store', 'Last backup 30 h ago.');
   await sees(page, '.store-sizes', 'a1 has about 1,200 records (1.5 KiB), 0 receipts (0 B) and 7 events (3 GiB).');
-  await check(page);
-  await go(page, '/');
-  const findings = ['The store is paused', 'Its disk is <b>full</b>.', 'b2 has only 5 MiB left', 'a1 has a transaction'];
-  for (const text of findings) await sees(page, '.problems li', text);
+  await sees(page, 'td', 'down It did <b>not</b> answer.');
+  await sees(page, '.store .problems li', /The database <b>b2 is down.*Start it/s);
+  await sees(page, '.state', 'disrupted');
   await check(page);
 });
 
@@ -168,9 +148,8 @@ test('Empty pages say what would be there', async t => {
     sagaProblems: [], vacantRoles: [], vacantGroups: [], contendedLocks: [], subscriptionProblems: [],
   };
   const before = async page => {
-    await respond(page, '{locks,roles,groups,sagas,entities/*,subscriptions}{,?*}', 200, empty);
+    await respond(page, '{locks,roles,groups,sagas,entities/*,subscriptions,findings,events/history}{,?*}', 200, empty);
     await respond(page, 'overview', 200, overview);
-    await page.route('**/v1/events?*', route => route.fulfill({ contentType: 'text/event-stream', body: '' }));
   };
   const texts = {
     '/': 'Nothing needs attention',
@@ -218,7 +197,6 @@ test('The pictures for the README are taken', async t => {
   const overview = await open(t, '/', { before, ownTab: true });
   await sees(overview, 'main h1', 'need attention');
 
-  // The recent events are those since the page was opened.
   for (const id of ['a', 'b']) await call('DELETE', `/v1/roles/mailer/candidates/mailer-${id}`);
   await sees(overview, '.recent li', 'mailer-c');
   await takePicture(overview, 'overview', 600);

@@ -16,16 +16,23 @@ test('A refused list shows why, and recovers', async t => {
 
 test('A proxy that wants users to sign in is understood', async t => {
   const page = await open(t, '/locks', { before: page => respond(page, '**', 401) });
-  await sees(page, '.problem', 'You are not signed in.');
-  await sees(page, '.warning', 'Reload');
+  await sees(page, 'h1', 'You are not signed in.');
+  await sees(page, 'button', 'Reload');
 });
 
 test('Data stays visible while the server is overloaded', async t => {
   const page = await open(t, '/locks');
   await sees(page, 'td', 'deploy:checkout');
   await respond(page, 'locks?*', 503, problem(503, 'The service is overloaded.'));
-  await sees(page, '.problem', 'The service is overloaded.');
+  await sees(page, '.outage', 'The service is overloaded.');
   await sees(page, 'td', 'deploy:checkout');
+});
+
+test('An overview whose answer is late does not say that nothing needs attention', async t => {
+  const page = await open(t, '/', { before: page => respond(page, 'findings', 200, { items: [] }) });
+  await sees(page, 'main h1', 'Nothing needs attention');
+  await page.route('**/v1/findings', () => {});
+  await sees(page, 'main h1', 'The current state is unknown');
 });
 
 test('Loading is shown if it takes long', async t => {
@@ -37,10 +44,10 @@ test('Without a connection the page says from when it is, and comes back', async
   const page = await open(t, '/locks');
   await sees(page, 'td', 'deploy:checkout');
   await page.context().setOffline(true);
-  await sees(page, '.warning', 'The server does not respond.');
+  await sees(page, '.outage', /shows the state at.*The server does not respond/s);
   await sees(page, 'td', 'deploy:checkout');
   await page.context().setOffline(false);
-  await page.locator('.warning').waitFor({ state: 'detached' });
+  await page.locator('.outage').waitFor({ state: 'detached' });
   await sees(page, '.state', 'live');
 });
 
@@ -53,27 +60,15 @@ test('An action whose response is lost can be repeated, and is carried out once'
     const response = await route.fetch();
     return keys.length === 1 ? route.abort() : route.fulfill({ response });
   });
-  await page.getByText('Send a command').click();
-  await page.locator('.command-form select').selectOption('add');
-  await page.locator('.command-form textarea').fill('{"amount":1}');
-  await page.getByRole('button', { name: 'Send' }).click();
+  await page.getByRole('button', { name: 'Send a command…' }).click();
+  await page.locator('dialog select').selectOption('add');
+  await page.locator('dialog textarea:enabled').fill('{"amount":1}');
+  await page.getByRole('button', { name: 'Send', exact: true }).click();
   await sees(page, '.problem', 'carried out only once');
-  await page.getByRole('button', { name: 'Send' }).click();
-  await sees(page, '.command-form .json', String(before.state.value + 1));
+  await page.getByRole('button', { name: 'Send', exact: true }).click();
+  await sees(page, 'dialog .json', String(before.state.value + 1));
   assert.equal(keys[0], keys[1]);
   assert.equal((await call('GET', '/v1/entities/counter/visits')).body.state.value, before.state.value + 1);
-});
-
-test('A change by somebody else is not overwritten', async t => {
-  await call('PUT', '/v1/entities/document/shared', { by: 'me' });
-  const page = await open(t, '/entities/document/shared');
-  await page.getByRole('button', { name: 'Edit…' }).click();
-  await call('PUT', '/v1/entities/document/shared', { by: 'somebody else' });
-  await page.getByRole('dialog').getByLabel('JSON').fill('{"by":"me again"}');
-  await page.getByRole('button', { name: 'Save' }).click();
-  await sees(page, 'dialog .problem', 'The precondition failed.');
-  assert.equal(await page.getByRole('dialog').getByLabel('JSON').inputValue(), '{"by":"me again"}');
-  assert.equal((await call('GET', '/v1/entities/document/shared')).body.state.by, 'somebody else');
 });
 
 test('A silo is killed while somebody looks', async t => {

@@ -27,7 +27,7 @@ export async function openAs(t, can, address) {
 
 test('A user signs in with a token, stays signed in, and signs out', { skip }, async t => {
   const page = await open(t, '/locks', { server: guardedUrl });
-  await sees(page, '.problem', 'You are not signed in.');
+  await sees(page, 'h1', 'You are not signed in.');
   await page.getByRole('button', { name: 'Sign in' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Token').fill('act_wrong');
@@ -43,7 +43,7 @@ test('A user signs in with a token, stays signed in, and signs out', { skip }, a
   await page.reload();
   await sees(page, '.caller', 'owner');
   await page.getByRole('button', { name: 'Sign out' }).click();
-  await sees(page, '.problem', 'You are not signed in.');
+  await sees(page, 'h1', 'You are not signed in.');
 });
 
 test('Actions that a user may not carry out are disabled, and name the right that the server wants', { skip }, async t => {
@@ -61,21 +61,20 @@ test('Actions that a user may not carry out are disabled, and name the right tha
   ];
   for (const [address, name, method, path] of actions) {
     await go(page, address, guardedUrl);
-    const button = page.locator('button:disabled', { hasText: name }).first();
-    await button.waitFor();
+    const refusal = await page.locator('.refused', { hasText: name }).first().locator('small').innerText();
     const { code, detail } = await ask(token, method, path, {});
     assert.equal(code, 'not-allowed', path);
-    assert.ok(detail.includes(await button.getAttribute('title')), `${await button.getAttribute('title')} ${detail}`);
+    assert.ok(detail.includes(refusal), `${refusal} ${detail}`);
   }
 });
 
 test('A user with few rights sees where they apply', { skip }, async t => {
   const { page } = await openAs(t, ['locks:operate:report:*', 'sagas:operate:*'], '/locks');
   await sees(page, '.problem', "It needs the right 'locks:see:*'");
-  await sees(page, 'main', 'You have locks:operate:report:*');
+  await sees(page, 'main', 'You have rights for report:*');
   assert.deepEqual((await page.locator('nav li').allInnerTexts()).map(text => text.split('\n')[0].trim()), ['Locks', 'Sagas', 'Jobs']);
   await page.screenshot({ path: `${output}/few-rights.png` });
-  await page.getByLabel('Name begins with').fill('report:');
+  await page.getByRole('link', { name: 'report:*' }).click();
   await page.getByRole('link', { name: 'report:daily' }).click();
   await page.locator('button:enabled', { hasText: 'Break…' }).waitFor();
 

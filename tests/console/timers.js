@@ -43,17 +43,3 @@ test('A schedule that no silo registers, and that a failing job holds back, says
   assert.match(await page.locator('.details td a').getAttribute('href'), /jobs\/digest\/one/);
   await page.screenshot({ path: `${output}/orphaned-schedule.png` });
 });
-
-test('The timers of an entity are shown, and one is cancelled', async t => {
-  await call('POST', '/v1/entities/stock/quince/commands/restock', { quantity: 5 });
-  await call('POST', '/v1/entities/stock/quince/commands/hold', { orderId: '<i>o #1?', quantity: 2 });
-  const page = await open(t, '/entities/stock/quince');
-  await sees(page, '.timers td', '<i>o #1?');
-  await page.screenshot({ path: `${output}/timers.png` });
-
-  await page.getByRole('button', { name: 'Cancel…' }).click();
-  await page.getByRole('button', { name: 'Cancel the timer' }).click();
-
-  await sees(page, '.notification', 'The timer was cancelled.');
-  assert.deepEqual((await call('GET', '/v1/entities/stock/quince/timers')).body.items, []);
-});

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { call, open, output, respond, sees } from './browser.js';
+import { open, output, respond, sees } from './browser.js';
 import { check } from './check.js';
 
 const at = '2026-01-01T00:00:00Z';
@@ -72,25 +72,4 @@ test('A restored saga shows its trace and its grain, and can go on or compensate
 
   assert.deepEqual(await act(page, 'Retry'), { reason: 'Checked.', afterRestore: true });
   assert.deepEqual(await act(page, 'Compensate'), { reason: 'Checked.' });
-});
-
-test('The overview warns of a data folder without a volume', async t => {
-  const { body: store } = await call('GET', '/v1/store');
-  const before = page => respond(page, 'store', 200, { ...store, setup: { ...store.setup, lacksVolume: true } });
-
-  const page = await open(t, '/', { before });
-
-  await sees(page, '.problems a[href*="cluster"]:has-text("volume")', /not on a persistent volume.*UsePostgres/s);
-});
-
-test('The overview shows sagas without their steps, and those that have guessed', async t => {
-  const { body: overview } = await call('GET', '/v1/overview');
-  const strandedSagas = [{ definition: 'approval', version: 1, remedy: 'Deploy it.', count: 100, hasMore: true, id: 'a-1' }];
-  const before = page => respond(page, 'overview', 200, { ...overview, strandedSagas, sagasWithGuessedRefusal: 3 });
-
-  const page = await open(t, '/', { before });
-
-  await sees(page, '[aria-label="Needs attention"] li', /100\+.*No silo has the steps of approval version 1.*Deploy it/s);
-  await sees(page, 'a[href*="refusal-guessed"]', /3.*because of its wording/s);
-  await check(page);
 });

@@ -32,10 +32,10 @@ test('Sagas with the same problem are retried together', async t => {
   await page.getByRole('link', { name: 'Close', exact: true }).click();
   await page.getByRole('button', { name: /^Retry all \d…$/ }).click();
   await page.getByRole('button', { name: 'Retry all', exact: true }).click();
-  await sees(page, '.notification', 'All sagas are retried.');
+  await sees(page, 'dialog .outcome', 'Retried: 2.');
   await sees(page, 'main', 'No match');
   await go(page, '/');
-  await sees(page, 'main h1', '2 sagas, 1 role and 1 subscription need attention');
+  await sees(page, 'main h1', '3 problems need attention');
 });
 
 test('A saga shows its groups and branches, and is signalled and retried before its time', async t => {
@@ -90,20 +90,6 @@ test('The orders of a customer are found, newest first', async t => {
   await page.waitForFunction(() => [...document.querySelectorAll('td .row')].map(row => row.textContent).join() === 'q-3,q-1');
 });
 
-test('A leader is asked to hand over to a chosen candidate', async t => {
-  const campaign = id => call('PUT', `/v1/roles/scheduler/candidates/${id}`, { ttlSeconds: 600 });
-  const page = await open(t, '/leaders/scheduler');
-  await page.getByRole('button', { name: 'Hand over…' }).click();
-  await page.getByLabel('Next leader').selectOption('scheduler-c');
-  await page.getByLabel('Reason').fill('Node a is restarted.');
-  await page.getByRole('button', { name: 'Hand over', exact: true }).click();
-  await sees(page, '.queue .note', 'Asked to resign: Node a is restarted.');
-  const { body } = await campaign('scheduler-a');
-  assert.equal(body.yieldRequested.successor, 'scheduler-c', JSON.stringify(body));
-  await call('DELETE', '/v1/roles/scheduler/candidates/scheduler-a');
-  await sees(page, '.sentence', 'Led by scheduler-c');
-});
-
 test('Shortcuts move between pages, rows and details', async t => {
   const page = await open(t, '/');
   await sees(page, 'main h1', 'need attention');
@@ -125,30 +111,6 @@ test('Shortcuts move between pages, rows and details', async t => {
   await sees(page, '.json', 'freeFrom');
 });
 
-test('An event that a subscription cannot handle is skipped', async t => {
-  const page = await open(t, '/');
-  await page.getByText('page-on-call could not handle events').click();
-  const events = page.locator('.details tbody tr');
-  await events.first().waitFor();
-  const count = await events.count();
-  await page.getByRole('button', { name: 'Skip…' }).first().click();
-  await page.getByRole('button', { name: 'Skip', exact: true }).click();
-  await sees(page, '.notification', 'The event was skipped.');
-  await events.nth(count - 1).waitFor({ state: 'detached' });
-});
-
-test('A lock is broken only after a reason was given', async t => {
-  await call('POST', '/v1/locks/hung/leases', { owner: 'importer', ttlSeconds: 600 });
-  const page = await open(t, '/locks/hung');
-  await page.getByRole('button', { name: 'Break…' }).click();
-  await page.getByRole('button', { name: 'Break lock' }).click();
-  assert.equal((await call('GET', '/v1/locks/hung')).body.state, 'held');
-  await page.getByLabel('Reason').fill('The import hangs.');
-  await page.getByRole('button', { name: 'Break lock' }).click();
-  await sees(page, '.timelines', 'The import hangs.');
-  await sees(page, '.sentence', 'Free.');
-});
-
 const names = {
   quotes: `"quoted" '; touch executed; ' $(touch executed) \`touch executed\``,
   markup: '<img src=x onerror=alert(1)>',
@@ -156,6 +118,8 @@ const names = {
   emoji: '🧺🍎 basket',
   hebrew: 'הזמנה 17 (דחוף)',
   dots: '...',
+  parent: '..',
+  route: 'count',
   long: 'x'.repeat(512),
 };
 
@@ -168,7 +132,7 @@ test('Any name is shown, linked and copied as it is', async t => {
     const metadata = { [name.slice(0, 60)]: name.slice(0, 60) };
     await call('POST', `/v1/locks/${encodeURIComponent(name)}/leases`, { owner: name.slice(0, 100), ttlSeconds: 600, metadata });
     await go(page, '/entities');
-    await page.locator('td .row').filter({ hasText: name }).click();
+    await page.getByRole('link', { name, exact: true }).click();
     await opens(name);
     const address = page.url();
     await go(page, '/');
@@ -184,7 +148,7 @@ test('Any name is shown, linked and copied as it is', async t => {
     assert.equal(JSON.parse(execFileSync('bash', ['-c', command], { encoding: 'utf8' })).id, name);
     assert.ok(!existsSync('executed'));
     await go(page, '/locks');
-    await page.locator('td .row').filter({ hasText: name }).click();
+    await page.getByRole('link', { name, exact: true }).click();
     await sees(page, '.queue strong', name.slice(0, 100));
   }
 });
@@ -208,7 +172,7 @@ test('Data appears at once, and changes within half a second', async t => {
     window.unanswered = 0;
     const send = window.fetch;
     window.fetch = async (address, options) => {
-      if (address.includes('/v1/events')) return send(address, options);
+      if (/\/v1\/events(\?|$)/.test(address)) return send(address, options);
       window.unanswered++;
       try {
         const response = await send(address, options);

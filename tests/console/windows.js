@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, open, sees } from './browser.js';
 
-// Over HTTP/1.1, a browser opens six connections to a server, for all its windows together. The page of events has two streams.
+// Over HTTP/1.1, a browser opens six connections to a server, for all its windows together.
 test('Seven visible windows all load, and all show new events', async t => {
   const windows = [];
   for (let count = 0; count < 7; count++) {
     const page = await open(t, '/events?prefix=windows', { width: 800, height: 400 });
-    await sees(page, 'main', 'Waiting for events');
+    await sees(page, 'main', 'No event matches');
     windows.push(page);
   }
 

@@ -1,5 +1,5 @@
 import { ActionDialog } from './components/action-dialog.js';
-import { Outage } from './components/feedback.js';
+import { Outage, Problem } from './components/feedback.js';
 import { useFindings } from './components/findings.js';
 import { Help } from './components/help.js';
 import { Icon, IconButton } from './components/icons.js';
@@ -17,7 +17,7 @@ import { useRefusal, useRights } from './lib/rights.js';
 import { link, navigate, route } from './lib/route.js';
 import { switchTheme, theme } from './lib/theme.js';
 import { turn } from './lib/turn.js';
-import { html, render, useEffect, useRef } from './lib/ui.js';
+import { html, render, useEffect, useErrorBoundary, useRef } from './lib/ui.js';
 import { capitalize } from './lib/words.js';
 import { Cluster } from './pages/cluster.js';
 import { Entities } from './pages/entities.js';
@@ -93,9 +93,19 @@ function Frame() {
       <${Connection} />
     </nav>
     <main ref=${main} tabindex="-1"><${Outage} /><div class=${`on-${page}`}>${Page
-      ? html`<${Page} />`
+      ? html`<${Boundary}><${Page} /><//>`
       : html`<div class="empty"><h1>Page not found</h1><p><a href=${link('overview')}>Go to the overview</a></p></div>`}</div></main>
     <${Search} /><${Help} />`;
+}
+
+/** A page that cannot be drawn must not take the others with it. */
+function Boundary({ children }) {
+  const [error, reset] = useErrorBoundary(thrown => reportError(thrown));
+  const address = useObservable(route);
+  useEffect(() => {
+    if (error) reset();
+  }, [address]);
+  return error ? html`<${Problem} problem=${{ title: 'The console cannot show this page.', detail: String(error) }} />` : children;
 }
 
 const Logo = () => html`<svg viewBox="0 0 34 12" aria-hidden="true">

@@ -80,6 +80,7 @@ public sealed class OperatorTests : IDisposable
             ["Actors:Clustering:Provider"] = "Postgres",
             ["Actors:Clustering:AllowUnsafe"] = "true",
             ["Actors:Outbound:Allow:0"] = "127.0.0.1",
+            ["Actors:Outbound:SigningKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
             ["Actors:Storage:SecretKeys:0"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
             ["Actors:Security:OwnerTokenFile"] = _folder.Combine("token"),
             ["Actors:Security:Issuers:0:Issuer"] = issuer.Url,

@@ -22,7 +22,7 @@ const editInput = (from, to) => async dialog => {
 
 /**
  * Every action by its name: how to arrange it, where its button is, what to type, what the console then says, and its effect. What
- * 'meanwhile' does happens while the dialog is open.
+ * 'meanwhile' does happens while the dialog is open, and 'effect' gets its result.
  */
 export const actions = {
   'lock-revoke': {
@@ -201,7 +201,7 @@ export const actions = {
     arrange: () => each(['tagged-1', 'tagged-2'], id => shop.endedSaga(id, ['leaver'])),
     address: '/sagas?tag=leaver',
     meanwhile: () => shop.endedSaga('tagged-3', ['leaver']),
-    says: /^Purged: 2\.$/,
+    says: /^Purged: 2\./,
     effect: async () => {
       const sagas = await each(['tagged-1', 'tagged-2', 'tagged-3'], id => get(`/v1/sagas/approval/${id}`));
       assert.deepEqual(sagas.map(saga => Boolean(saga.purged)), [true, true, false]);
@@ -321,16 +321,14 @@ export const actions = {
     address: '/outboxes',
     row: 'mx-retried',
     says: 'The message is retried.',
-    effect: async () => {
-      await shop.send('mail-server', 'mx-retried', 'set-locked', { isLocked: false });
-      await until('/v1/entities/mail-server/mx-retried', server => server.state.lastOrder === 'from-outbox');
-    },
+    meanwhile: async () => shop.messageTo(await get('/v1/outboxes'), 'mx-retried').attempts,
+    effect: (_, attempts) => until('/v1/outboxes', outboxes => shop.messageTo(outboxes, 'mx-retried')?.attempts > attempts),
   },
   'outbox-drop': {
     arrange: () => shop.failedMessage('mx-dropped'),
     address: '/outboxes',
     row: 'mx-dropped',
     says: 'The message was dropped.',
-    effect: () => until('/v1/outboxes', outboxes => !shop.hasFailedMessage(outboxes, 'mx-dropped')),
+    effect: () => until('/v1/outboxes', outboxes => !shop.messageTo(outboxes, 'mx-dropped')),
   },
 };

@@ -88,7 +88,7 @@ test('The number of waiting jobs leads to those jobs, and not to later ones', as
   const page = await visit(t, '/jobs?name=contact-file');
   await sees(page, 'tr', /later.csv.*due \d+ \w+/s);
 
-  await page.locator('.job-classes a[href*="scheduled"]').click();
+  await page.locator('.job-classes a[href*="due=true"]').click();
 
   await page.locator('td.job', { hasText: 'later.csv' }).waitFor({ state: 'detached' });
   await sees(page, 'td.job', 'now.csv');

@@ -45,7 +45,7 @@ test('A double click carries each action out once, with what was typed', async t
         await action.fill?.(dialog);
         const hasReason = await dialog.getByLabel('Reason').count() > 0;
         if (hasReason) await dialog.getByLabel('Reason').fill(` ${reason} `);
-        await action.meanwhile?.();
+        const noted = await action.meanwhile?.();
         sent.length = 0;
 
         await confirmButton(dialog).dblclick();
@@ -53,7 +53,7 @@ test('A double click carries each action out once, with what was typed', async t
         await dialog.locator('[aria-disabled=true]').waitFor({ state: 'detached' });
         assert.deepEqual(await page.locator('dialog .problem').allInnerTexts(), []);
         await sees(page, '.notification, dialog .outcome', action.says);
-        await action.effect(page);
+        await action.effect(page, noted);
         assert.equal(sent.length, action.requests ?? 1);
         if (hasReason) assert.equal(sent[0].postDataJSON().reason, reason);
       } finally {

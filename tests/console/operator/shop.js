@@ -119,10 +119,10 @@ export async function failedTimer(id) {
   await until(`/v1/entities/alarm/${id}/timers`, ({ items }) => items[0]?.failure);
 }
 
-export const hasFailedMessage = ({ items }, server) => items.some(({ messages }) => messages.some(one => one.target.endsWith(server)));
+export const messageTo = ({ items }, server) => items.flatMap(outbox => outbox.messages).find(one => one.target.endsWith(server));
 
 export async function failedMessage(server) {
   await send('mail-server', server, 'set-locked', { isLocked: true });
   await ok('POST', `/test/mails/${server}`);
-  await until('/v1/outboxes', outboxes => hasFailedMessage(outboxes, server));
+  await until('/v1/outboxes', outboxes => messageTo(outboxes, server));
 }

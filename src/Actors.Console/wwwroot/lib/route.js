@@ -22,10 +22,12 @@ function decode(text) {
 }
 
 /**
- * Encodes a name for a path, of the console or of the API. Colons and at signs stay readable. Quotes are encoded, so that an address can be
- * pasted into a shell between quotes.
+ * Colons and at signs stay readable. Quotes are encoded, so that an address can be pasted into a shell between quotes.
  */
-export const encode = name => encodeURIComponent(name).replace(/%3A/g, ':').replace(/%40/g, '@').replace(/'/g, '%27');
+const escapeName = name => encodeURIComponent(name).replace(/%3A/g, ':').replace(/%40/g, '@').replace(/'/g, '%27');
+
+/** Encodes a name for a path of the API. The browser would take '.' and '..' for folders, so they get the API's escape. */
+export const encode = name => (name === '.' || name === '..' ? '%1B' : '') + escapeName(name);
 
 /** Returns a query string, without the parameters that have no value. */
 export function query(parameters) {
@@ -34,7 +36,7 @@ export function query(parameters) {
 }
 
 /** Returns the address of a view. */
-export const link = (page, names = [], filter = {}) => `#/${[page, ...names].map(encode).join('/')}${query(filter)}`;
+export const link = (page, names = [], filter = {}) => `#/${[page, ...names].map(escapeName).join('/')}${query(filter)}`;
 
 export function navigate(address, { replace = false } = {}) {
   history[replace ? 'replaceState' : 'pushState'](null, '', address);

@@ -61,8 +61,6 @@ const createDocument = () => ({
     <${JsonField} name="json" label="JSON" rows=${8} value=${{}} />`,
   button: 'Create',
   run: async ({ id, json }, { execute }) => {
-    // The browser would take these for parts of the address.
-    if (id === '.' || id === '..') return { problem: { title: `An id cannot be '${id}'.`, detail: 'Choose another one.' } };
     const answer = await execute('PUT', `/v1/entities/document/${encode(id)}`, json, { 'If-None-Match': '*' });
     if (answer.status === 412) return { problem: { title: `The document ${id} exists already.`, detail: 'Choose another id.' } };
     if (!answer.problem) navigate(link('entities', ['document', id]));

@@ -70,7 +70,8 @@ export const InputField = ({ input }) => html`<${JsonField} name="input" label="
  */
 export function BulkActions({ filter, count = 0 }) {
   const { status, name, prefix = '' } = filter;
-  if (count < 2 || !unfinished.includes(status)) return null;
+  const areUnfinished = status ? unfinished.includes(status) : Boolean(filter.due);
+  if (count < 2 || !areUnfinished) return null;
   const needs = `sagas:operate:${name ? `${name}/${prefix}` : ''}*`;
   const all = `all ${formatCount(count)}`;
   const retry = () => retryAll(filter);
@@ -89,7 +90,7 @@ function describe({ status, name, prefix, code, tag, due }) {
     tag && `the tag ${tag}`,
     due && `a time that ${due === 'true' ? 'has come' : 'is still to come'}`,
   ].filter(Boolean);
-  return html`<p>This is for all <b>${status}</b> jobs with <b>${listOf(conditions.map(String))}</b>.
+  return html`<p>This is for all <b>${status || 'waiting'}</b> jobs with <b>${listOf(conditions.map(String))}</b>.
     ${' '}Jobs that match only after this count are left alone.</p>`;
 }
 

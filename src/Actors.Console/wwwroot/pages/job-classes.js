@@ -47,7 +47,9 @@ export function useJobClasses() {
 export function JobClasses({ name }) {
   const { classes, problem } = useJobClasses();
   const [showsAll, setShowsAll] = useState(false);
-  const matching = classes.filter(jobs => !name || jobs.name === name);
+
+  // A class has no numbers for a caller who may see only some of its jobs.
+  const matching = classes.filter(jobs => jobs.succeededPerMinute && (!name || jobs.name === name));
   const ordered = [...matching.filter(needsLook), ...matching.filter(jobs => !needsLook(jobs))];
   const shown = showsAll ? ordered : ordered.slice(0, shownMax);
   return html`
@@ -67,22 +69,23 @@ export function JobClasses({ name }) {
 /** @param {{ jobs: JobClass, isAlone: boolean }} props */
 function Row({ jobs, isAlone }) {
   const { name, pause } = jobs;
-  const count = (/** @type {number} */ value, /** @type {string} */ status, due = '') => value > 0
-    ? html`<a href=${link('jobs', [], { name, status, due })}>${format(value)}</a>`
+  const count = (/** @type {number} */ value, /** @type {object} */ filter) => value > 0
+    ? html`<a href=${link('jobs', [], { name, ...filter })}>${format(value)}</a>`
     : html`<span class="soft">0</span>`;
   const age = jobs.ageSeconds === undefined ? '' : duration(jobs.ageSeconds * 1000);
+  const failed = count(jobs.failed, { status: 'failed' });
   const needs = `sagas:operate:${name}/*`;
   const lastMinute = jobs.succeededPerMinute.at(-2);
   return html`<tr>
     <td class="class-name"><a href=${link('jobs', [], { name })}>${name}</a>
       ${pause && html`<p><${Status} status="waiting">paused<//> <small><${Since} at=${pause.since} suffix=" ago" />
         ${pause.by && ` by ${pause.by}`}${pause.reason && `: ${pause.reason}`}</small></p>`}</td>
-    <td class="number">${count(jobs.waiting, 'scheduled', 'true')}</td>
+    <td class="number">${count(jobs.waiting, { due: 'true' })}</td>
     <td class="number">${jobs.behind ? html`<${Status} status="attention">${age}<//>` : age}</td>
-    <td class="w1 number">${count(jobs.running, 'running')}</td>
-    <td class="w3 number soft">${jobs.later === undefined ? '' : format(jobs.later)}</td>
-    <td class="w3 number">${count(jobs.retrying, 'retrying')}</td>
-    <td class="number">${jobs.failed > 0 ? html`<${Status} status="attention">${count(jobs.failed, 'failed')}<//>` : count(0, '')}</td>
+    <td class="w1 number">${count(jobs.running, { status: 'running' })}</td>
+    <td class="w3 number">${jobs.later === undefined ? '' : count(jobs.later, { due: 'false' })}</td>
+    <td class="w3 number">${count(jobs.retrying, { status: 'retrying' })}</td>
+    <td class="number">${jobs.failed > 0 ? html`<${Status} status="attention">${failed}<//>` : failed}</td>
     <td class="w2"><${Rate} succeeded=${jobs.succeededPerMinute} failed=${jobs.failedPerMinute} /></td>
     <td class="w3 number">${lastMinute === undefined ? '' : format(lastMinute)}</td>
     <td class=${isAlone ? 'number' : 'w1 number'}>${pause

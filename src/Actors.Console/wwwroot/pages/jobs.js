@@ -29,21 +29,19 @@ export function Jobs() {
 
 /** @param {{ filter: Filter, hasDetails: boolean }} props */
 function List({ filter, hasDetails }) {
-  const { status = 'all', code, tag, prefix } = filter;
+  const { status = 'all', code, tag, prefix, due } = filter;
   const { classes } = useJobClasses();
 
   // A caller with rights for some classes cannot list all jobs.
   const mayListAll = !useRefusal('sagas:see:*');
   const name = filter.name ?? (mayListAll ? undefined : classes[0]?.name);
-  const due = status === 'scheduled' ? filter.due : undefined;
-  const others = { name, code, tag, prefix };
+  const others = { name, code, tag, prefix, due };
   const isFiltered = Object.values(others).some(Boolean);
   const overview = useOverview().data;
   const isCounted = useRefusal('cluster:see:*') || isFiltered;
-  const matching = useData(isCounted ? `/v1/jobs/count${query(others)}` : null, 5).data?.byStatus;
-  const counts = isCounted ? matching : overview?.jobs;
-  const wanted = { ...others, status: status === 'all' ? '' : status, due };
-  const dueCount = useData(due ? `/v1/jobs/count${query(wanted)}` : null, 5).data?.count;
+  const matching = useData(isCounted ? `/v1/jobs/count${query(others)}` : null, 5).data;
+  const counts = isCounted ? matching?.byStatus : overview?.jobs;
+  const wanted = { ...others, status: status === 'all' ? '' : status };
   const newest = useList('/v1/jobs', { ...wanted, order: 'newest' }, 2);
 
   // A store without an index of start times refuses the order for many jobs.
@@ -58,19 +56,19 @@ function List({ filter, hasDetails }) {
     <${ListHeader} title="Jobs">
       <${Choice} label="Status" value=${status} onChange=${filterBy('status')}
         options=${[{ value: 'all', text: 'All' }, ...options]} />
-      <div class=${isFiltered || due ? 'filters used' : 'filters'}>
+      <div class=${isFiltered ? 'filters used' : 'filters'}>
         <label>Name <select value=${name ?? ''} onChange=${choose('name')}>
           ${mayListAll && html`<option value="">all</option>`}${names.map(one => html`<option key=${one}>${one}</option>`)}</select></label>
-        ${status === 'scheduled' && html`<label>Due <select value=${due ?? ''} onChange=${choose('due')}>
+        ${(due || ['scheduled', 'retrying'].includes(status)) && html`<label>Due <select value=${due ?? ''} onChange=${choose('due')}>
           <option value="">at any time</option><option value="true">now</option><option value="false">later</option></select></label>`}
         <${FilterField} value=${tag} label="Tag" onChange=${filterBy('tag')} />
         <${FilterField} value=${prefix} label="Id begins with" onChange=${filterBy('prefix')} />
         <${FilterField} value=${code} label="Error code" onChange=${filterBy('code')} />
-        <${BulkActions} filter=${wanted} count=${due ? dueCount : counts?.[status]} />
+        <${BulkActions} filter=${wanted} count=${status === 'all' ? matching?.count : counts?.[status]} />
       </div>
     <//>
     ${showsClasses && html`<${JobClasses} name=${name} />`}
-    <${ListTable} list=${isUnordered ? byId : newest} empty=${html`<${NoJobs} status=${status} isFiltered=${isFiltered || Boolean(due)} />`}
+    <${ListTable} list=${isUnordered ? byId : newest} empty=${html`<${NoJobs} status=${status} isFiltered=${isFiltered} />`}
       columns=${html`<th>Job and input</th><th class="w3">Tags</th><th>Status</th><th class="w2">Error or progress</th>
         <th class="w1 number">Enqueued</th>`}>
       ${(/** @type {import('./job.js').JobBody} */ job) => html`<${Row} key=${`${job.name}/${job.id}`} job=${job} wantedTag=${tag} />`}

@@ -69,4 +69,4 @@ export function PurgeTaggedSagas({ tag, definition }) {
 /** @param {{ purged: number, unfinished: number }} result */
 const report = ({ purged, unfinished }) => unfinished === 0
   ? `Purged: ${formatCount(purged)}.`
-  : `Purged: ${formatCount(purged)}. Not purged because they had not ended: ${formatCount(unfinished)}. Purge again when they have.`;
+  : `Purged: ${formatCount(purged)}. Left alone because they had not ended when you were asked: ${formatCount(unfinished)}.`;

@@ -49,7 +49,7 @@ export function Subscription({ name }) {
   });
   const pause = ask('pause', { title: `Pause ${name}`, text: html`<p>New events wait until you resume it.</p>`, button: 'Pause', done: 'The subscription is paused.' });
   const resume = ask('resume', { title: `Resume ${name}`, text: html`<p>It continues where it was paused.</p>`, button: 'Resume', done: 'The subscription continues.' });
-  const obstacle = subscription.status === 'paused' && 'Resume the subscription first.';
+  const obstacle = { paused: 'Resume the subscription first.', stopped: 'The subscription has stopped.' }[subscription.status];
   return html`
     <${DetailsHeader} kind="Subscription" name=${name} status=${html`<${Status} status=${status}><b>${text}</b><//>${reason ? `: ${reason}` : '.'}
       ${lag && ` ${describeLag(lag)}`}
