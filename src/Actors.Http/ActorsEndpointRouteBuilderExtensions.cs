@@ -113,6 +113,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         essential.MapLocks();
         essential.MapOutboxes();
         essential.MapOverview();
+        essential.MapFindings();
         essential.MapPartitions();
         v1.MapPurges();
         v1.MapRateLimits();

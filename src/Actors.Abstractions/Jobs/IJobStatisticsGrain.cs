@@ -26,7 +26,7 @@ internal sealed record JobStatistics
     internal const string GrainType = "job-statistics";
     internal const string GrainKey = "0";
 
-    /// <summary>A class is behind if a job has waited for longer. The alert ActorsJobsBehind has the same limit.</summary>
+    /// <summary>A class is behind if a job has waited for longer.</summary>
     internal static readonly TimeSpan AgeMax = TimeSpan.FromHours(1);
 
     [Id(0)]
@@ -60,6 +60,9 @@ internal sealed record JobStatistics
     /// <summary>The jobs that have failed for good in the same minutes.</summary>
     [Id(8)]
     public ImmutableArray<long> FailedPerMinute { get; init; } = [];
+
+    /// <summary>An operator wants the jobs of a paused class to wait.</summary>
+    internal bool IsBehind(bool isPaused) => !isPaused && Age > AgeMax;
 }
 
 /// <summary>How many jobs have ended on one silo in the last hour.</summary>

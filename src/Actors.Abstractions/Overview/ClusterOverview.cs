@@ -64,7 +64,7 @@ public sealed record ClusterOverview
     [Id(10)]
     public DateTimeOffset? EndedSagasCountedAt { get; init; }
 
-    /// <summary>The sagas and jobs that have an error, in groups. Stuck ones come first, and only they need an operator.</summary>
+    /// <summary>The sagas and jobs that have an error, unless they are paused, in groups. Stuck ones come first.</summary>
     [Id(5)]
     public required ImmutableArray<SagaProblem> SagaProblems { get; init; }
 
@@ -191,7 +191,7 @@ public sealed record SagaProblem
     [Id(4)]
     public required SagaError Error { get; init; }
 
-    /// <summary>The number of these sagas. At most 100 sagas of each definition and status are examined.</summary>
+    /// <summary>The number of these sagas. At most 10,000 sagas of each definition and status are examined.</summary>
     [Id(5)]
     public required int Count { get; init; }
 

@@ -21,6 +21,9 @@ internal static class GrainTypes
     /// <summary>Reads events.</summary>
     public const string Feed = "feed";
 
+    /// <summary>Judges the health of the cluster.</summary>
+    internal const string Findings = "findings";
+
     /// <summary>The pause of a class of jobs.</summary>
     internal const string JobClass = "job-class";
 

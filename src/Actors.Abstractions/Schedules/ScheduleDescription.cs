@@ -51,6 +51,10 @@ public sealed record ScheduleDescription
     /// </summary>
     [Id(10)]
     public bool IsOrphaned { get; init; }
+
+    /// <summary>Null in the reply to a change, which must not fail because a saga cannot be read.</summary>
+    [Id(11)]
+    internal ScheduleHealth? Health { get; init; }
 }
 
 /// <summary>What became of an occurrence, or of a request to run now.</summary>

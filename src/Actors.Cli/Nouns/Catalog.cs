@@ -121,13 +121,14 @@ internal static class Catalog
         JobVerbs.Noun,
         new(
             "schedule", "Schedules: start a saga or send a command at fixed times.", [new("NAME", "name", "/schedules?prefix=")],
-            "name status cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status error=runs.0.code orphaned meaning",
+            "name status failing cron zone=timeZone seconds=intervalSeconds next=next.0 last=runs.0.status outcome=runs.0.outcome "
+                + "error=runs.0.code orphaned meaning",
             new("list", "Lists schedules.", "GET /schedules", Prefix, Tag) { Items = "items" },
             new("get", "Shows a schedule with its next and last runs.", "GET /schedules/{NAME}"),
             new("runs", "Lists the last runs, newest first.", "GET /schedules/{NAME}")
             {
                 Items = "runs",
-                Columns = "id due=dueAt status missed code detail",
+                Columns = "id due=dueAt status outcome missed code detail",
             },
             new("create", "Creates or replaces a schedule.", "PUT /schedules/{NAME}", Version) { Json = "" },
             new("pause", "Leaves out all occurrences until it is resumed.", "POST /schedules/{NAME}/actions/pause", Why),

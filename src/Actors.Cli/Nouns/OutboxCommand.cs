@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Actors.Cli.Api;
 using Actors.Cli.Output;
+using Actors.Outboxes;
 
 namespace Actors.Cli.Nouns;
 
@@ -35,7 +36,8 @@ internal static class OutboxCommand
 
     private static async Task<int> ListAsync(ApiClient api, Printer printer, CancellationToken cancellationToken)
     {
-        var answer = await OutboxHealth.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        var reply = await api.SendAsync(new ApiRequest(HttpMethod.Get, "/outboxes"), cancellationToken).ConfigureAwait(false);
+        var answer = reply.With("items");
         var outboxes = answer["items"]!.AsArray().OfType<JsonNode>().ToList();
         var rows = outboxes.SelectMany(RowsOf).ToList();
         if (printer.Json) printer.Write(answer);
@@ -45,15 +47,24 @@ internal static class OutboxCommand
         foreach (var outbox in outboxes)
         {
             var (failed, listed) = (outbox["failed"]!.GetValue<long>(), outbox["messages"]!.AsArray().Count);
-            if (!OutboxHealth.IsAnswering(outbox)) Messages.Write($"{OutboxHealth.DescribeSilence(outbox)} {OutboxHealth.SilenceAdvice}");
+            if (!IsAnswering(outbox)) Messages.Write(DescribeSilence(outbox));
             else if (failed > listed) Messages.Write($"The outbox '{outbox["name"]}' has {failed} failed messages. {listed} are listed.");
 
-            if (OutboxHealth.DescribeUnreadable(outbox) is { } unreadable) Messages.Write($"{unreadable} {OutboxHealth.UnreadableAdvice}");
+            if (outbox["unreadable"] is not JsonArray { Count: > 0 } places) continue;
+            var unreadable = OutboxAdvice.Name([.. places.Select(place => $"{place}")]);
+            Messages.Write($"The outbox '{outbox["name"]}' cannot read {unreadable}. {OutboxAdvice.Unreadable}");
         }
 
-        var isComplete = outboxes.TrueForAll(outbox => OutboxHealth.IsAnswering(outbox) && outbox["unreadable"] is null);
+        var isComplete = outboxes.TrueForAll(outbox => IsAnswering(outbox) && outbox["unreadable"] is null);
         return isComplete ? ExitCodes.Done : ExitCodes.Unavailable;
     }
+
+    private static bool IsAnswering(JsonNode outbox) => outbox["answering"]!.GetValue<bool>();
+
+    private static string DescribeSilence(JsonNode outbox)
+        => $"The outbox '{outbox["name"]}' does not answer. "
+            + $"At {outbox["reportedAt"]!.GetValue<DateTimeOffset>():u}, it had failed messages: {outbox["failed"]}. "
+            + OutboxAdvice.Silence;
 
     private static string ColumnsOf(List<JsonNode> rows)
         => string.Join(' ', SenderColumns.Where(column => rows.Exists(row => row[column] is not null)).Prepend(Noun.Columns));

@@ -33,13 +33,15 @@ internal static class Cell
     /// <summary>Text without the characters that change what a terminal shows.</summary>
     internal static string Clean(string text)
     {
-        if (!text.Any(IsUnsafe)) return text;
+        if (!text.Any(Shell.IsUnsafe)) return text;
         var clean = new StringBuilder();
-        foreach (var character in text) clean.Append(IsUnsafe(character) ? string.Create(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}") : character);
-        return clean.ToString();
+        foreach (var character in text)
+        {
+            if (Shell.IsUnsafe(character)) clean.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}");
+            else clean.Append(character);
+        }
 
-        // Controls, and marks that change the direction of what follows.
-        static bool IsUnsafe(char character) => char.IsControl(character) || character is (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069') or '\u2028' or '\u2029';
+        return clean.ToString();
     }
 
     private static string Of(JsonNode value, Times times)

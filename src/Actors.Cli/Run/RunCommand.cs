@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Actors.Cli.Api;
-using Actors.Cli.Output;
 
 namespace Actors.Cli.Run;
 

@@ -67,7 +67,7 @@ internal sealed class PlanCommand(GlobalOptions global, string action, string lo
         Messages.Write("The plan has started. It continues if you interrupt this command. To stop it, run 'actors store cancel'.");
         using var bar = new PlanBar(Messages.Write, TimeProvider.System);
         var watch = new PlanWatch(action, id, moves, bar, TimeProvider.System);
-        return await watch.FollowAsync(() => StoreHealth.ReadAsync(api, cancellationToken), cancellationToken).ConfigureAwait(false);
+        return await watch.FollowAsync(() => ShowCommand.ReadAsync(api, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     private JsonObject BodyOf(ParseResult parsed)

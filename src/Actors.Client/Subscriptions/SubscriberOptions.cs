@@ -38,7 +38,7 @@ public sealed class SubscriberOptions
     /// How long an event waits until there are <see cref="BatchSize"/> events for an <see cref="IBatchSubscriber"/>, 0 to 1 h from its commit.
     /// Default: 1 s.
     /// </summary>
-    /// <remarks>Waiting events count as lag. With more than a minute, raise the limit of the alert <c>ActorsSubscriptionLags</c>.</remarks>
+    /// <remarks>Waiting events count as lag. The subscription is behind if they wait a minute longer than this.</remarks>
     public TimeSpan BatchWait { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Whether all events are handled if none are chosen. Default: false, which is refused.</summary>

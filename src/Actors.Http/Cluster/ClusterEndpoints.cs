@@ -45,16 +45,23 @@ internal static class ClusterEndpoints
     {
         if (drain.IsStopping) return NotReady("This process is stopping.");
         if (!drain.HasStarted) return NotReady(SiloRetryFilter.NoSilo(cluster.Value.ClusterId));
+        var responds = await RespondsAsync(actors, cancellationToken).ConfigureAwait(false);
+        return responds ? Results.Text("ready") : NotReady(SiloRetryFilter.NoSilo(cluster.Value.ClusterId));
+    }
+
+    /// <summary>Whether a silo and its store respond in time.</summary>
+    internal static async Task<bool> RespondsAsync(ActorsClient actors, CancellationToken cancellationToken)
+    {
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limited.CancelAfter(ReadyTimeout);
         try
         {
             await actors.DescribeClusterAsync(limited.Token).ConfigureAwait(false);
-            return Results.Text("ready");
+            return true;
         }
         catch (Exception exception) when (exception is ActorsException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            return NotReady(SiloRetryFilter.NoSilo(cluster.Value.ClusterId));
+            return false;
         }
     }
 

@@ -27,7 +27,7 @@ internal static class JobStatisticsEndpoints
         jobs.Retrying,
         jobs.Failed,
         jobs.Age is { } age ? Math.Round(age.TotalSeconds, 1) : null,
-        pause is null && jobs.Age > JobStatistics.AgeMax ? true : null,
+        jobs.IsBehind(isPaused: pause is not null) ? true : null,
         jobs.SucceededPerMinute,
         jobs.FailedPerMinute,
         pause is null ? null : new JobPauseBody(pause.Since, pause.By, pause.Reason));

@@ -174,8 +174,8 @@ internal static class OverviewEndpoints
     /// <param name="Step">The current step.</param>
     /// <param name="Direction">Whether they carry out their steps or undo them.</param>
     /// <param name="Error">The error of the saga in 'id'.</param>
-    /// <param name="Count">How many there are among the first 100 sagas of the definition with this status.</param>
-    /// <param name="HasMore">Whether the definition has more than 100 sagas with this status.</param>
+    /// <param name="Count">How many there are among the first 10,000 sagas of the definition with this status.</param>
+    /// <param name="HasMore">Whether the definition has more than 10,000 sagas with this status.</param>
     /// <param name="Id">The saga that has not changed for the longest time.</param>
     /// <param name="Since">When it last changed.</param>
     /// <param name="Job">True if they are jobs. The status 'stuck' then means that they have failed.</param>

@@ -20,6 +20,7 @@ internal static class ScheduleBodies
             description.Meaning,
             description.Warning,
             description.IsOrphaned ? true : null,
+            description.Health is { IsFailing: true } ? true : null,
             schedule.Cron,
             schedule.Dialect,
             schedule.TimeZone,
@@ -32,7 +33,7 @@ internal static class ScheduleBodies
             showsContents ? description.Context : null,
             Of(target),
             description.Next,
-            [.. description.Runs.Select(run => Of(run, showsContents))],
+            [.. description.Runs.Select(run => Of(run, description.Health, showsContents))],
             description.Version);
     }
 
@@ -43,8 +44,15 @@ internal static class ScheduleBodies
         _ => ScheduleStatus.Active,
     };
 
-    private static ScheduleRunBody Of(ScheduleRun run, bool showsContents)
-        => new(run.Id, run.DueAt.ToUniversalTime(), run.Status, run.Saga, run.Missed, run.Code, showsContents ? run.Detail : null);
+    private static ScheduleRunBody Of(ScheduleRun run, ScheduleHealth? health, bool showsContents) => new(
+        run.Id,
+        run.DueAt.ToUniversalTime(),
+        run.Status,
+        health?.Outcomes.GetValueOrDefault(run.Id),
+        run.Saga,
+        run.Missed,
+        run.Code,
+        showsContents ? run.Detail : null);
 
     private static ScheduleTargetBody Of(ScheduleTarget target)
     {
@@ -152,6 +160,7 @@ internal static class ScheduleBodies
     /// <param name="Meaning">Its times in plain words.</param>
     /// <param name="Warning">Why it may not run when it was meant to, and what to do.</param>
     /// <param name="Orphaned">Present if AddSchedule has stored it, and no running silo registers it. It does not run then.</param>
+    /// <param name="Failing">Present if its latest jobs or sagas fail, or its last run was not done. Only in the answer to GET.</param>
     /// <param name="Cron">Its cron expression, in the spelling of Actors.</param>
     /// <param name="Dialect">The scheduler that 'cron' was written for, if that was named or recognized.</param>
     /// <param name="TimeZone">The time zone of 'cron'. Missing: UTC.</param>
@@ -173,6 +182,7 @@ internal static class ScheduleBodies
         string? Meaning,
         string? Warning,
         bool? Orphaned,
+        bool? Failing,
         string? Cron,
         CronDialect? Dialect,
         string? TimeZone,
@@ -216,12 +226,15 @@ internal static class ScheduleBodies
     /// <param name="Id">The run's id, which is also that of its saga.</param>
     /// <param name="DueAt">When it was due, or was requested.</param>
     /// <param name="Status">How far it is. 'done' means that the saga was started, or the command executed.</param>
+    /// <param name="Outcome">
+    /// The current status of its job or saga, or 'retrying'. Only in the answer to GET, while that is kept. A list has it for the newest.
+    /// </param>
     /// <param name="Saga">The definition of its saga.</param>
     /// <param name="Missed">The number of earlier occurrences that it stands for, because they could not run in time.</param>
     /// <param name="Code">Why it has failed, was skipped, or is retried.</param>
     /// <param name="Detail">The message of 'code'. Only with the right to read the schedule.</param>
     internal sealed record ScheduleRunBody(
-        string Id, DateTimeOffset DueAt, ScheduleRunStatus Status, string? Saga, int Missed, string? Code, string? Detail);
+        string Id, DateTimeOffset DueAt, ScheduleRunStatus Status, string? Outcome, string? Saga, int Missed, string? Code, string? Detail);
 
     /// <summary>What an action on a schedule needs.</summary>
     /// <param name="Reason">Why, for the audit event.</param>

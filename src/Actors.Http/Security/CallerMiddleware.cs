@@ -1,3 +1,4 @@
+using Actors.Overview;
 using Actors.Requests;
 using Microsoft.AspNetCore.Http;
 
@@ -18,7 +19,18 @@ internal sealed class CallerMiddleware(
         // Caches do not know that a cookie or a certificate has opened the response.
         context.Response.Headers.CacheControl = "no-store";
         context.Response.Headers.XContentTypeOptions = "nosniff";
-        var (check, token) = await reader.ReadAsync(context, context.RequestAborted).ConfigureAwait(false);
+        var operation = OperationName.Of(context);
+        var isForFindings = required is null && operation == FindingEndpoints.List;
+        var credentials = isForFindings
+            ? await ReadUnlessDownAsync(context).ConfigureAwait(false)
+            : await reader.ReadAsync(context, context.RequestAborted).ConfigureAwait(false);
+        if (credentials is null)
+        {
+            await OutageAnswer.WriteAsync(context, time.GetUtcNow()).ConfigureAwait(false);
+            return;
+        }
+
+        var (check, token) = credentials.Value;
         if (check is not TokenCheck.Accepted { Caller: var caller })
         {
             // For the line in the log, which CallerRefusals writes.
@@ -34,7 +46,6 @@ internal sealed class CallerMiddleware(
         }
 
         // All callers may ask who they are.
-        var operation = OperationName.Of(context);
         var need = required?.NeedOf(context.Request) ?? Need.Of(operation, context.Request);
         caller.Enter(context, need);
         var isForAll = operation is CallerEndpoints.Describe or CallerEndpoints.SignIn or CallerEndpoints.SignOut;
@@ -45,6 +56,19 @@ internal sealed class CallerMiddleware(
         }
 
         await (RequestLoad.Of(context).Waits ? WatchAsync(context, token, caller) : next(context)).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns null if the credentials cannot be checked, because the store is down.</summary>
+    private async Task<(TokenCheck? Check, string? Token)?> ReadUnlessDownAsync(HttpContext context)
+    {
+        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        var reading = reader.ReadAsync(context, abandoned.Token);
+        if (!await OutageAnswer.IsDueAsync(context, reading).ConfigureAwait(false)) return await reading.ConfigureAwait(false);
+
+        // The check must not use the request after its end.
+        await abandoned.CancelAsync().ConfigureAwait(false);
+        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return null;
     }
 
     /// <summary>Ends a stream or a long poll when its caller's token or certificate has ended, or the caller has lost a right.</summary>

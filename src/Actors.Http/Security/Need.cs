@@ -34,6 +34,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["DescribeCluster"] = One(Cluster, Verb.See),
         ["DescribeStore"] = One(Cluster, Verb.See),
         ["GetOverview"] = One(Cluster, Verb.See),
+        ["ListFindings"] = One(Cluster, Verb.See),
 
         // The answer depends only on the name, and does not say whether the record exists.
         ["LocateRecord"] = One(Cluster, Verb.See),

@@ -78,6 +78,7 @@ public static class ActorsSiloBuilderExtensions
 
     private static void AddOverview(this IServiceCollection services) => services
         .AddSingleton<OverviewReader>()
+        .AddTransient<ScheduleSurvey>()
         .AddHostedService<ProblemGauge>()
         .AddSingleton<LostSiloWatch>()
         .AddHostedService(provider => provider.GetRequiredService<LostSiloWatch>());

@@ -1,3 +1,8 @@
+using System.Collections.Immutable;
+using Actors.Jobs;
+using Actors.Outboxes;
+using Actors.Records;
+using Actors.Storage;
 using Orleans.Concurrency;
 
 namespace Actors.Overview;
@@ -6,8 +11,10 @@ namespace Actors.Overview;
 /// Shares one overview among all callers. It is not safe against a second activation, and need not be: that would only determine the overview
 /// twice. Without callers nothing happens.
 /// </summary>
-[Reentrant, GrainType(Records.GrainTypes.Overview)]
-internal sealed class OverviewGrain(OverviewReader reader, TimeProvider time) : Grain, IOverviewGrain
+[Reentrant, GrainType(GrainTypes.Overview)]
+internal sealed class OverviewGrain(
+    OverviewReader reader, ScheduleSurvey schedules, StoreAdministration store, IGrainFactory grains, TimeProvider time)
+    : Grain, IOverviewGrain
 {
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1);
 
@@ -17,8 +24,40 @@ internal sealed class OverviewGrain(OverviewReader reader, TimeProvider time) : 
     // One slow read, such as the first on a busy machine, must not freeze the overview for a minute.
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(10);
 
-    private readonly Records.SharedReading<ClusterOverview> _overview = new(
+    private readonly SharedReading<OverviewReading> _overview = new(
         reader.ReadAsync, took => TimeSpan.FromTicks(Math.Clamp(took.Ticks * Pause, AgeMax.Ticks, PauseMax.Ticks)) - took, time);
 
-    public Task<ClusterOverview> DescribeAsync(CancellationToken cancellationToken) => _overview.GetAsync(cancellationToken);
+    // While messages have failed, each reading makes every instance of their application read its database.
+    private readonly SharedReading<OutboxDescription[]> _outboxes = new(
+        () => grains.GetGrain<IOutboxGrain>(OutboxRules.GrainKey).ListAsync(CancellationToken.None), _ => AgeMax, time);
+
+    public async Task<ClusterOverview> DescribeAsync(CancellationToken cancellationToken)
+    {
+        // A reading from before an outage must not say that all is well.
+        await store.AskAsync(one => one.PingAsync(cancellationToken));
+        return (await _overview.GetAsync(cancellationToken)).Overview;
+    }
+
+    public async Task<ImmutableArray<Finding>> JudgeAsync(ClusterPart part, CancellationToken cancellationToken) => part switch
+    {
+        ClusterPart.Work => await JudgeWorkAsync(cancellationToken),
+        ClusterPart.Schedules => await schedules.FindAsync().WaitAsync(cancellationToken),
+        ClusterPart.Outboxes => [.. (await _outboxes.GetAsync(cancellationToken)).SelectMany(OutboxFindings.Of)],
+        _ => throw new ArgumentOutOfRangeException(nameof(part), part, message: null),
+    };
+
+    private async Task<ImmutableArray<Finding>> JudgeWorkAsync(CancellationToken cancellationToken)
+    {
+        var reading = await _overview.GetAsync(cancellationToken);
+        var classes = await grains.GetGrain<IJobStatisticsGrain>(JobStatistics.GrainKey).ListAsync(cancellationToken);
+        var pauses = await grains.GetGrain<IJobPauseIndexGrain>("0").ListAsync(cancellationToken);
+        return
+        [
+            .. ClusterFindings.Of(reading.Overview),
+            .. SagaFindings.Of(reading),
+            .. JobFindings.Of(reading, classes, pauses),
+            .. SubscriptionFindings.Of(reading),
+            .. reading.Overview.ScheduleProblems.Select(ScheduleFindings.Of),
+        ];
+    }
 }

@@ -28,8 +28,9 @@ internal sealed class OverviewReader(
     private const int ContendedMax = 10;
 
     private readonly SagaTotals _sagas = new(store, time);
+    private readonly SagaGroups _groups = new(store, time);
 
-    internal async Task<ClusterOverview> ReadAsync()
+    internal async Task<OverviewReading> ReadAsync()
     {
         var locks = CountLocksAsync();
         var contended = grains.GetGrain<ILockIndexGrain>("0").ListAsync(new ListLocks { State = LockFilter.Contended, Limit = ContendedMax }, CancellationToken.None);
@@ -47,10 +48,8 @@ internal sealed class OverviewReader(
         var onlyJobs = jobKinds.Except(registry.Names.Select(SagaKeys.Kind)).ToHashSet();
         var byIsJob = sagas.ToLookup(some => onlyJobs.Contains(some.Kind));
 
-        // One after the other, so that only one page of states is in memory.
-        var problems = new List<SagaProblem>();
-        foreach (var some in sagas.Where(some => !SagaFacets.IsFinal(some.Status))) problems.AddRange(await ListProblemsAsync(some));
-        return new ClusterOverview
+        var problems = await _groups.FindProblemsAsync(sagas);
+        var overview = new ClusterOverview
         {
             At = time.GetUtcNow(),
             Silos = membership.CurrentSnapshot.Members.Values.Where(member => member.Status != SiloStatus.Dead)
@@ -74,7 +73,12 @@ internal sealed class OverviewReader(
             SubscriptionsWithRefusedEvents = NamesOf(await measures, state => state.Refused is not null),
             SubscriptionsInLoops = NamesOf(await measures, state => SubscriberLoops.IsRecent(state, time.GetUtcNow())),
         };
+        return new OverviewReading(overview, await _groups.FindPausedAsync(sagas), [.. FindPaused(await measures).Take(ItemsMax)]);
     }
+
+    private static IEnumerable<PausedSubscription> FindPaused(IEnumerable<SubscriptionMeasure> measures) => measures
+        .Where(measure => measure.State.Status == SubscriptionStatus.Paused)
+        .Select(measure => new PausedSubscription(measure.Name, measure.State.Reason, HasUndelivered: measure.Lag.Age > TimeSpan.Zero));
 
     private static ImmutableArray<string> NamesOf(IEnumerable<SubscriptionMeasure> measures, Func<SubscriptionState, bool> condition)
         => [.. measures.Where(measure => condition(measure.State)).Select(measure => measure.Name).Take(ItemsMax)];
@@ -148,31 +152,6 @@ internal sealed class OverviewReader(
         var counts = (await silos.AskAsync(silo => silo.CountAsync(), CancellationToken.None)).Answers;
         var held = await stored;
         return new LockCounts(Math.Max(held, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));
-    }
-
-    /// <summary>Groups the sagas of one definition and status by what is wrong with them.</summary>
-    private async Task<IEnumerable<SagaProblem>> ListProblemsAsync(StatusCount sagas)
-    {
-        var records = await Scan(sagas.Kind, sagas.Status, ItemsMax)
-            .Select(record => SagaDescriptions.Of(record.Key.Key, SagaState.Type.Read(record)) with { Input = "", Result = null })
-            .ToListAsync();
-        return records
-            .Where(saga => saga.Error is not null)
-            .GroupBy(saga => (saga.Definition, saga.Status, saga.Step, saga.Direction, saga.Error!.Code, saga.JobStatus is null))
-            .Select(group => (Sagas: group, First: group.MinBy(saga => saga.UpdatedAt)!))
-            .Select(group => new SagaProblem
-            {
-                Definition = group.First.Definition,
-                Status = group.First.Status,
-                Step = group.First.Step,
-                Direction = group.First.Direction,
-                Error = group.First.Error!,
-                Count = group.Sagas.Count(),
-                HasMore = sagas.Count > records.Count,
-                Id = group.First.Id,
-                Since = group.First.UpdatedAt,
-                IsJob = group.First.JobStatus is not null,
-            });
     }
 
     private IAsyncEnumerable<StoredRecord> Scan(string kind, string? status, int limit)

@@ -9,7 +9,12 @@ namespace Actors.Schedules;
 /// <summary>Owns one schedule: decides each run, and sends it when that decision is durable.</summary>
 [Reentrant, GrainType(GrainTypes.Schedule)]
 internal sealed partial class ScheduleGrain(
-    ScheduleTargets targets, ScheduleOrphans orphans, ZoneRulesLog zones, ActorsClient actors, ILogger<ScheduleGrain> logger)
+    ScheduleTargets targets,
+    ScheduleOrphans orphans,
+    RunOutcomes outcomes,
+    ZoneRulesLog zones,
+    ActorsClient actors,
+    ILogger<ScheduleGrain> logger)
     : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain, IClearedGrain
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
@@ -36,7 +41,7 @@ internal sealed partial class ScheduleGrain(
         => ServeAsync(() => PutOwnAsync(schedule, ifVersion, cancellationToken), Refuse);
 
     public Task<ScheduleReply> DescribeAsync(CancellationToken cancellationToken)
-        => ServeAsync(() => ReplyAsync(new ScheduleOutcome()), Refuse);
+        => ServeAsync(() => ReplyAsync(new ScheduleOutcome(), readsOutcomes: true), Refuse);
 
     public Task<ScheduleReply> ActAsync(ActOnSchedule action, CancellationToken cancellationToken)
         => ServeAsync(() => ActOnOwnAsync(action, cancellationToken), Refuse);
@@ -209,14 +214,17 @@ internal sealed partial class ScheduleGrain(
             : new LastSagaAnswer(Ended: last);
     }
 
-    private async Task<ScheduleReply> ReplyAsync(ScheduleOutcome outcome)
+    private async Task<ScheduleReply> ReplyAsync(ScheduleOutcome outcome, bool readsOutcomes = false)
     {
         var state = await Cell.ReadAsync(static (image, _) => image.State);
         if (Cell.Image.State?.AwaitedSaga is null) Watch.Follow(null);
         RetireIfSpent();
         if (outcome.Refusal is { } refusal) return new ScheduleReply.Refused(refusal);
         if (state is null) return new ScheduleReply.Refused(ScheduleMachine.NotFound(Name));
-        return new ScheduleReply.Done(await orphans.DescribeAsync(Name, state, SiloEnding), outcome.Created);
+
+        var schedule = await orphans.DescribeAsync(Name, state, SiloEnding);
+        if (readsOutcomes) schedule = schedule with { Health = await outcomes.ReadAllAsync(state, SiloEnding) };
+        return new ScheduleReply.Done(schedule, outcome.Created);
     }
 
     private void Report(ScheduleOutcome outcome)

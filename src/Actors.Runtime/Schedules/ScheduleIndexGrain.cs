@@ -8,7 +8,7 @@ namespace Actors.Schedules;
 
 /// <summary>Lists schedules from committed state, on the silo that received the call.</summary>
 [StatelessWorker, Reentrant, GrainType(GrainTypes.ScheduleIndex)]
-internal sealed class ScheduleIndexGrain(StoreListings store, ScheduleOrphans orphans) : WorkerGrain, IScheduleIndexGrain
+internal sealed class ScheduleIndexGrain(StoreListings store, RunOutcomes outcomes) : WorkerGrain, IScheduleIndexGrain
 {
     public async Task<Page<ScheduleDescription>> ListAsync(ListSchedules request, CancellationToken cancellationToken)
     {
@@ -23,12 +23,7 @@ internal sealed class ScheduleIndexGrain(StoreListings store, ScheduleOrphans or
             Limit = request.Limit,
         };
         var page = await RecordListing.PageAsync(store, query, request.Cursor, record => IsOwn(record) ? record : null, cancellationToken);
-        List<ScheduleDescription> items = [];
-        foreach (var record in page.Items)
-        {
-            items.Add(await orphans.DescribeAsync(record.Key.Key, ScheduleState.Type.Read(record), cancellationToken));
-        }
-
+        var items = await outcomes.DescribeAsync(page.Items, cancellationToken);
         return new Page<ScheduleDescription>([.. items], page.NextCursor, page.Refusal);
 
         bool IsOwn(StoredRecord record)

@@ -11,6 +11,7 @@ internal static class ScheduleServices
     internal static void AddSchedules(this IServiceCollection services)
     {
         services.TryAddSingleton<ScheduleTargets>();
+        services.TryAddSingleton<RunOutcomes>();
         services.TryAddSingleton<ZoneRulesLog>();
         services.TryAddSingleton<DeclaredSchedules>();
         services.AddHostedService(provider => provider.GetRequiredService<DeclaredSchedules>());

@@ -82,6 +82,8 @@ internal sealed record ScheduleState
     /// <summary>The saga whose end lets the waiting run begin; null if no run waits.</summary>
     internal ScheduledSaga? AwaitedSaga => Runs is [{ Status: ScheduleRunStatus.Waiting }, ..] ? LastSaga : null;
 
+    internal bool HasRunNotDone => Status == Failing;
+
     private string Status => this switch
     {
         { IsPaused: true, Pending: null } => "paused",

@@ -9,7 +9,6 @@ namespace Actors.Subscriptions;
 /// <param name="Now">The current time.</param>
 internal sealed record SubscriptionMeasure(string Name, SubscriptionState State, UnreadEvents Unread, DateTimeOffset Now)
 {
-    /// <summary>The alert ActorsSubscriptionLags has the same limit.</summary>
     private static readonly TimeSpan HealthyLagMax = TimeSpan.FromMinutes(1);
 
     /// <summary>All undelivered events: unread, failed, and waiting behind a failed or slow one.</summary>

@@ -84,7 +84,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
         await Eventually.HoldsAsync(async () =>
         {
             var report = await InProcessCommand.RunAsync(server.Url, "doctor");
-            advice = Regex.Match(report.Output, "stuck at 'notify-customer': .*Unlock it.* then: actors (saga retry ship-parcel p-1)\n");
+            advice = Regex.Match(report.Output, "stuck at notify-customer.*Unlock it.* then: actors (saga retry ship-parcel p-1)\n");
             return report.Code == 1 && advice.Success;
         });
         await OutputAsync("entity", "send", "mail-server", "smtp", "set-locked", """{"isLocked":false}""");
@@ -103,7 +103,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
 
         var report = await Eventually.ReadAsync(
             () => InProcessCommand.RunAsync(server.Url, "doctor"),
-            found => found.Output.Contains("'sick' has dead letters: 1", StringComparison.Ordinal));
+            found => found.Output.Contains("sick could not handle events", StringComparison.Ordinal));
 
         Assert.Equal(1, report.Code);
         Assert.Contains("actors subscription retry sick", report.Output, StringComparison.Ordinal);

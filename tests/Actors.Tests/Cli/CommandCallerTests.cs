@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Actors.Overview;
+using Actors.Sagas;
+using Actors.Subscriptions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -24,11 +27,7 @@ public sealed class CommandCallerTests : IAsyncLifetime
         builder.Logging.ClearProviders();
         _server = builder.Build();
         _server.Urls.Add("http://127.0.0.1:0");
-        _server.Map("/v1/overview", () => JsonNode.Parse($$"""
-            {"at":"2020-01-01T00:00:00Z","silos":{},"vacantRoles":[],"vacantGroups":[],
-             "sagaProblems":[{"status":"stuck","count":1,"definition":"trip","id":"{{OddId}}"}],
-             "subscriptionProblems":[{"name":"a;b","status":"stopped","deadLetters":0}]}
-            """));
+        _server.Map("/v1/findings", () => new { items = OddFindings() });
         _server.Map("/v1/{**path}", (HttpRequest request) =>
         {
             _credentials.Enqueue(request.Headers.Authorization.ToString());
@@ -92,14 +91,14 @@ public sealed class CommandCallerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_doctor_does_not_take_an_old_overview_for_a_wrong_clock()
-    {
-        var output = await _script.RunAsync(Url, "actors doctor");
-        Assert.DoesNotContain("clock", output, StringComparison.Ordinal);
-        Assert.Contains("seconds old", output, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_list_of_empty_objects_is_shown()
         => Assert.Matches(@"rows +\{\}\n", await _script.RunAsync(Url, "actors lock get a"));
+
+    private static IEnumerable<object> OddFindings()
+    {
+        var saga = Overview.Judged.Sagas(SagaStatus.Stuck) with { Definition = "trip", Id = OddId };
+        var subscription = new SubscriptionProblem { Name = "a;b", Status = SubscriptionStatus.Stopped, DeadLetters = 0 };
+        Finding[] findings = [SagaFindings.Of(saga, saga.Since), SubscriptionFindings.Of(subscription)!];
+        return findings.Select(finding => new { severity = "problem", finding.Cause, finding.Advice, finding.Count });
+    }
 }

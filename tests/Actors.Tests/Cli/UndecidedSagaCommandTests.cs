@@ -80,8 +80,8 @@ public sealed class UndecidedSagaCommandTests(UndecidedSagas sagas) : IClassFixt
 
         var output = await RunAsync("actors doctor -o json");
 
-        Assert.Matches($"\"warning\".*: 1\\..*actors saga list --tag '?{SagaRules.GuessedTag}", output);
-        Assert.Matches("'expired' are stuck.*--not-executed pay", output);
+        Assert.Matches($"\"warning\".*its wording\\..*actors saga list --tag '?{SagaRules.GuessedTag}", output);
+        Assert.Matches("expired is stuck.*--not-executed pay", output);
         Assert.DoesNotContain("then: actors saga retry restored", output, StringComparison.Ordinal);
     }
 

@@ -46,19 +46,13 @@ public sealed class PlanWatchTests
     public async Task It_gives_up_on_a_server_that_stays_away() => Assert.Equal(ExitCodes.Unavailable, await FollowAsync([null]));
 
     [Theory]
-    [InlineData("{'id':'b','role':'spare','healthy':true}", "", "True The database 'b' is a spare.")]
-    [InlineData("{'id':'b','role':'removed','healthy':false}", "", "True The database 'b' was removed.")]
-    [InlineData("{'id':'b','role':'member','lockSlots':'7','healthy':true}", "", "True The database 'b' has only locks.")]
-    [InlineData("{'id':'','role':'unknown','healthy':false,'fault':'No.'}", "", "False A database in the settings is down: No.")]
-    [InlineData("{'id':'b','role':'spare','healthy':true}", $"{Running}}}", "True The plan to add 'b' has moved 128 of 512 slots.")]
-    [InlineData("{'id':'b','healthy':true}", $"{Running},'obstacle':'Full'}}", "False The plan to add 'b' has an obstacle: Full.")]
-    [InlineData("{'id':'b','healthy':true}", "'fault':'Slot 7 has no owner.'", "False Slot 7 has no owner.")]
-    public void The_doctor_explains_roles_plans_and_faults(string database, string more, string finding)
-    {
-        var first = StoreHealth.Examine(Parse($"{{'holdSeconds':0,'databases':[{database}],{more}}}")).First();
-
-        Assert.Equal(finding, $"{first.IsGood} {first.Text}");
-    }
+    [InlineData("{'id':'b','role':'spare','healthy':true}", "", "The database 'b' is a spare")]
+    [InlineData("{'id':'b','role':'removed','healthy':false}", "", "The database 'b' was removed")]
+    [InlineData("{'id':'b','role':'member','lockSlots':'7','healthy':true}", "", "The database 'b' has only locks")]
+    [InlineData("{'id':'b','role':'spare','healthy':false}", "", null)]
+    [InlineData("{'id':'b','role':'spare','healthy':true}", $"{Running}}}", null)]
+    public void Show_names_the_next_step_of_a_database(string database, string more, string? step)
+        => Assert.Equal(step, ShowCommand.NextSteps(Parse($"{{'databases':[{database}],{more}}}")).SingleOrDefault()?.Split('.')[0]);
 
     private static JsonNode Store(string slots, string more = "", bool isHealthy = true)
         => Parse($"{{'databases':[{{'id':'a','slots':'{slots}','lockSlots':'0-1023','healthy':{JsonValue.Create(isHealthy)}}}],{more}}}");

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Actors.Cli.Store;
 using Actors.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
@@ -23,14 +22,14 @@ public sealed class ContainerWarningTests
             [$"Actors:Http:Urls={url}", $"Actors:Data={folder.FullName}", $"DOTNET_RUNNING_IN_CONTAINER={isInContainer}"]);
         builder.Logging.ClearProviders();
         builder.AddActorsServer();
-        JsonNode store;
+        JsonNode findings;
         try
         {
             await using var application = builder.Build();
             application.MapActors();
             await application.StartAsync(Cancel);
             using var http = new HttpClient();
-            store = JsonNode.Parse(await http.GetStringAsync(new Uri($"{url}/v1/store"), Cancel))!;
+            findings = JsonNode.Parse(await http.GetStringAsync(new Uri($"{url}/v1/findings"), Cancel))!;
             await application.StopAsync(Cancel);
         }
         finally
@@ -38,7 +37,7 @@ public sealed class ContainerWarningTests
             folder.Delete(recursive: true);
         }
 
-        var advice = ProductionChecks.Examine(store).Where(finding => finding.IsWarning).Select(finding => $"{finding.Advice}");
+        var advice = findings["items"]!.AsArray().Where(one => $"{one!["severity"]}" == "warning").Select(one => $"{one!["advice"]}");
         Assert.Equal(isInContainer, advice.Any(NamesRemedies));
     }
 

@@ -97,7 +97,7 @@ public sealed class OutboxOperatorTests(OutboxNode node) : IClassFixture<OutboxN
 
         Assert.Matches($@"{OutboxNode.Name} +{id} +entity/journal/it's \$\(odd\) +append +\d+ +closed", output);
         Assert.Contains("doctor 1\n", output, StringComparison.Ordinal);
-        Assert.Contains($"The outbox '{OutboxNode.Name}' has failed messages: 1.", output, StringComparison.Ordinal);
+        Assert.Contains($"The outbox {OutboxNode.Name} has failed messages. The oldest", output, StringComparison.Ordinal);
         Assert.EndsWith("actors: Done.\n", output, StringComparison.Ordinal);
         await node.Api.Host.SettleAsync(cancellationToken: Cancel);
         Assert.Equal(["private body"], await node.EntriesAsync(Journal));
@@ -140,7 +140,7 @@ public sealed class OutboxOperatorTests(OutboxNode node) : IClassFixture<OutboxN
 
         await outboxes.ReportAsync(new OutboxReport("Tenants.Db", Failed: 0), reference, Cancel);
         GC.KeepAlive(process);
-        const string Finding = "The outbox 'Tenants.Db' cannot read the database of the tenant 'acme'";
+        const string Finding = "The outbox '?Tenants.Db'? cannot read [^\n]*the database of the tenant 'acme'";
         Assert.Matches($"(?s){Finding}.*list 6\n.*{Finding}.*doctor 1\n", output);
     }
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Actors.Cli;
 using Actors.Overview;
 using Actors.Testing;
 using Actors.Tests.Support;
@@ -8,16 +7,33 @@ using Microsoft.Extensions.Hosting;
 
 namespace Actors.Tests.Overview;
 
-/// <summary>A finding fails the doctor only with an <see cref="Alert"/>. Each of those has a rule, and each rule a series.</summary>
+/// <summary>Each finding that fails the doctor has a rule, and each rule a series.</summary>
 public sealed partial class DoctorAlertTests
 {
     private static readonly string Rules =
         File.ReadAllText(Path.Combine(Boards.Folder, "prometheus", "rules.yaml")).ReplaceLineEndings("\n");
 
+    /// <summary>The alerts of the problems that <see cref="ProblemGauge"/> has no series for.</summary>
+    private static readonly Dictionary<FindingCode, string> OtherAlerts = new()
+    {
+        [FindingCode.JobsFailed] = "JobsFailed",
+        [FindingCode.NotChecked] = "StateUnknown",
+        [FindingCode.PlanBlocked] = "StorePlanBlocked",
+        [FindingCode.SagasStuck] = "SagasStuck",
+        [FindingCode.SiloNotActive] = "SiloNotActive",
+        [FindingCode.StorePaused] = "StorePaused",
+        [FindingCode.StoreRestored] = "StoreRecovered",
+        [FindingCode.StoreUnwritable] = "StoreUnwritable",
+    };
+
     [Fact]
-    public void All_that_fails_the_doctor_has_a_rule() => Assert.All(
-        Enum.GetValues<Alert>().Except([Alert.ClockOfThisMachine]),
-        alert => Assert.Contains($"- alert: Actors{alert}\n", Rules, StringComparison.Ordinal));
+    public void All_that_fails_the_doctor_has_a_rule()
+    {
+        var problems = Enum.GetValues<FindingCode>().Skip(1).Where(code => FindingCodes.SeverityOf(code) == FindingSeverity.Problem);
+
+        Assert.Equal(problems, ProblemGauge.Series.SelectMany(series => series.Codes).Concat(OtherAlerts.Keys).Order());
+        Assert.All(OtherAlerts.Values, alert => Assert.Contains($"- alert: Actors{alert}\n", Rules, StringComparison.Ordinal));
+    }
 
     [Fact]
     public async Task A_healthy_silo_counts_no_problem_of_each_kind_that_the_rules_select()

@@ -149,11 +149,11 @@ public sealed class PausedStoreTests
             """);
 
         Assert.Matches(
-            "(?s)ok +The server.*problem +The store was restored and is paused.*exit 1.*saga/archive-note +running +1 .*s-1.*still paused"
+            "(?s)ok +The server.*problem +The store is paused.*exit 1.*saga/archive-note +running +1 .*s-1.*still paused"
             + ".*The store is resumed.*is not paused. Nothing was changed.*exit 0",
             output);
         Assert.Equal([0], gauges.Paused());
-        Assert.Matches("ok +The store was recovered at 20", await script.RunAsync(node.Host.Http.BaseAddress!, "actors doctor"));
+        Assert.DoesNotMatch("is paused", await script.RunAsync(node.Host.Http.BaseAddress!, "actors doctor"));
     }
 
     private static async Task ExpectAsync(RestoredNode node, int status, HttpMethod method, string path, object? body = null)

@@ -48,7 +48,7 @@ public sealed class StoreStatusTests
 
         using var script = new Script();
         var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors store show; actors doctor; echo exit $?");
-        Assert.Matches($@"(?s)epoch +{epoch}.*problem +The store was restored.*problem +The last backup is 30 hours old.*exit 1", output);
+        Assert.Matches($"(?s)epoch +{epoch}.*problem +The store was restored.*problem +The last backup is old.*30 hours.*exit 1", output);
 
         await node.EndHoldAsync();
         Assert.Equal([0], gauges.HoldLeft());
@@ -65,7 +65,7 @@ public sealed class StoreStatusTests
 
         using var script = new Script();
         var output = await script.RunAsync(node.Host.Http.BaseAddress!, "actors doctor");
-        Assert.Contains($"The database '{database["id"]}' is down: SQLite Error", output, StringComparison.Ordinal);
+        Assert.Contains($"The database {database["id"]} is down. SQLite Error", output, StringComparison.Ordinal);
         Assert.DoesNotContain("backup", output, StringComparison.Ordinal);
     }
 

@@ -60,10 +60,10 @@ public sealed class RecurringJobTests : IAsyncLifetime
 
         var output = await script.RunAsync(_host.Http.BaseAddress!, "actors doctor | grep schedule");
 
-        Assert.Matches("problem +No running silo registers the schedule 'removed'", output);
+        Assert.Matches("problem +No running silo registers the schedule removed", output);
         Assert.Contains("actors schedule delete removed", output, StringComparison.Ordinal);
-        Assert.Matches("problem +.*'sync'.*'earlier-run-fails'", output);
-        Assert.DoesNotContain("'kept'", output, StringComparison.Ordinal);
+        Assert.Matches("problem +The last run of sync .*earlier-run-fails", output);
+        Assert.DoesNotContain("kept", output, StringComparison.Ordinal);
     }
 
     [Theory]

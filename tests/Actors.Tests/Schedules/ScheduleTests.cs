@@ -254,8 +254,8 @@ public sealed class ScheduleTests : IAsyncLifetime
         var output = await script.RunAsync(_host.Http.BaseAddress!, "actors schedule list; actors doctor | grep schedule");
 
         Assert.Matches(@"\nnamed .*At 19:30 on Monday to Friday \(UTC\)\n", output);
-        Assert.Matches("problem +Check the times of the schedule 'past'.*no occurrence left", output);
-        Assert.DoesNotContain("'named'", output, StringComparison.Ordinal);
+        Assert.Matches("problem +The schedule past may not run.*no occurrence left", output);
+        Assert.DoesNotContain("schedule named", output, StringComparison.Ordinal);
     }
 
     [Fact]

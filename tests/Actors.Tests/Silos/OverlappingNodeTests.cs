@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text.Json.Nodes;
-using Actors.Cli.Store;
 using Actors.Jobs;
 using Actors.Testing;
 using Actors.Tests.Storage;
@@ -81,8 +79,7 @@ public sealed class OverlappingNodeTests(SharedPostgres postgres)
     private static async Task<string> DoctorAsync(WebApplication node)
     {
         using var http = new HttpClient();
-        var store = JsonNode.Parse(await http.GetStringAsync(new Uri($"{node.Urls.Single()}/v1/store"), Cancel))!;
-        return string.Join('\n', ProductionChecks.Examine(store));
+        return await http.GetStringAsync(new Uri($"{node.Urls.Single()}/v1/findings"), Cancel);
     }
 
     private static JobClient JobsOf(WebApplication node) => node.Services.GetRequiredService<ActorsClient>().Jobs;

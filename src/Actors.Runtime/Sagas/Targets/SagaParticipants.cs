@@ -34,7 +34,8 @@ internal sealed class SagaParticipants(
         var breaker = limits.BreakerOf(attempt.Destination);
         if (breaker.Enter(out var entered, yields: attempt.IsRetry) is { } pause && !attempt.IsForced)
         {
-            var detail = $"{address.Authority} is unavailable for this step. It is called again in {Math.Ceiling(pause.TotalSeconds)} s.";
+            // The text is stored, and is still shown when the time has passed or the saga is paused. So it names no time.
+            var detail = $"{address.Authority} is unavailable for this step.";
             return ServiceReply.Refuse(new Refusal(ActorsErrorCode.Unavailable, detail) { Reason = SagaErrorCodes.HeldBack }, pause);
         }
 

@@ -88,7 +88,7 @@ public sealed class JobControlEndpointTests(Node fixture) : IClassFixture<Node>
 
         TestContext.Current.TestOutputHelper!.WriteLine(output);
         Assert.Matches("(?s)class is paused.*failed attempts.*1 .*call-failed.*stack trace\nSystem.IO.*Not now.\n +at ", output);
-        Assert.Matches("The jobs 'errand' were paused.*The mail server moves.*actors job resume errand", output);
+        Assert.Matches("The jobs errand are paused.*The mail server moves.*actors job resume errand", output);
         Assert.Matches("(?s)Unknown job 'erand'.*misspelt: [1-9]", output);
     }
 

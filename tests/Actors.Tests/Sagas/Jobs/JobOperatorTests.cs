@@ -195,7 +195,7 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
             """);
 
         TestContext.Current.TestOutputHelper!.WriteLine(output);
-        Assert.Matches("(?s)Failed jobs 'errand'.*actors job retry-all --name errand --code job-failed.*doctor: 1", output);
+        Assert.Matches("(?s)The job errand has failed.*actors job retry-all --name errand --code job-failed.*doctor: 1", output);
         Assert.Matches("(?s)errand +c-3 +failed.*no filter: 2.*Retried: 2. Not retried: 0.*status +scheduled.*status +cancelled", output);
         Assert.DoesNotMatch("(?i)saga|stuck|compensat", output);
         foreach (var id in (string[])["c-1", "c-2", "c-3"]) await ReachesAsync(Jobs.Get<Errand>(id), JobStatus.Succeeded);

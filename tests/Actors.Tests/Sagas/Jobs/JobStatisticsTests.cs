@@ -55,23 +55,15 @@ public sealed class JobStatisticsTests(JobDesk desk) : IClassFixture<JobDesk>
         await desk.ClassAsync("slow", one => one["behind"] is not null);
         await UntilAgeAsync("slow", age => age > JobStatistics.AgeMax.TotalSeconds);
         var output = await desk.RunAsync("""actors job classes; actors doctor; echo "doctor: $?" """);
-        Assert.Matches(@"(?s)slow +1 +3\d\d\d.*Waiting jobs 'slow': 1\. The oldest has been due for 6\d minutes.*doctor: 1", output);
+        Assert.Matches(@"(?s)slow +1 +3\d\d\d.*The jobs slow are behind\. The oldest has been due for 6\d minutes.*doctor: 1", output);
 
         await desk.Api.OkAsync("POST job-classes/slow/actions/pause", "{'reason':'The printer is out.'}");
 
         Assert.Null((await desk.ClassAsync("slow", one => $"{one["pause"]?["reason"]}" == "The printer is out."))["behind"]);
         await UntilAgeAsync("slow", age => age == 0);
         output = await desk.RunAsync("actors doctor -o json");
-        Assert.Matches("\"warning\".*'slow' were paused.*Waiting: 1. The printer is out.*actors job resume slow", output);
-        Assert.DoesNotContain("Waiting jobs 'slow'", output, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void The_alert_has_the_limit_of_the_doctor()
-    {
-        var rules = File.ReadAllText(Path.Combine(Boards.Folder, "prometheus", "rules.yaml"));
-
-        Assert.Contains($"(actors_job_age_seconds) > {(int)JobStatistics.AgeMax.TotalMinutes} * 60", rules, StringComparison.Ordinal);
+        Assert.Matches("\"warning\".*slow are paused.*The printer is out.*actors job resume slow", output);
+        Assert.DoesNotMatch("slow (are behind|is delayed)", output);
     }
 
     [Fact]

@@ -139,7 +139,7 @@ public sealed class StrandedSagaTests : IAsyncLifetime
 
         var output = await script.RunAsync(host.Http.BaseAddress!, "actors doctor -o json; echo \"exit $?\"");
 
-        Assert.Matches($"\"problem\".*version 1 of '{Name}': 2\\..*Superseded.*actors saga get {Name} ", output);
+        Assert.Matches($"\"problem\".*{Name} version 1 \\(2\\)\\..*Superseded.*actors saga get {Name} ", output);
         Assert.EndsWith("exit 1\n", output, StringComparison.Ordinal);
     }
 

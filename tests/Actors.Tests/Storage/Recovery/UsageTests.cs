@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Actors.Cli.Store;
 using Actors.Cluster;
 using Actors.Storage;
 using Actors.Storage.Sqlite;
@@ -31,7 +30,8 @@ public sealed class UsageTests(SharedPostgres server)
 
         var described = JsonNode.Parse(await host.Http.GetStringAsync(new Uri("/v1/store", UriKind.Relative), Cancel))!;
         Assert.True(described["databases"]![0]!["healthy"]!.GetValue<bool>());
-        Assert.Contains(StoreHealth.Examine(described), one => one is { IsGood: false, Advice: "Its disk is full. Free some space." });
+        var findings = await host.Http.GetStringAsync(new Uri("/v1/findings", UriKind.Relative), Cancel);
+        Assert.Matches("store-unwritable[^}]*Its disk is full. Free some space.", findings);
         await Eventually.StepAsync(() => gauges.Unwritable().Any(one => one.Value == 1), () => host.AdvanceAsync(WriteFailures.Memory));
         using var ready = await host.Http.GetAsync(new Uri("/readyz", UriKind.Relative), Cancel);
         Assert.True(ready.IsSuccessStatusCode);
@@ -71,18 +71,6 @@ public sealed class UsageTests(SharedPostgres server)
         Assert.InRange(usage.Receipts.Rows, 12_000, 14_000);
         Assert.InRange(usage.Receipts.Bytes, 13_000 * 250, 13_000 * 350);
         Assert.True(usage is { FreeBytes: > 0, WriteFault: null, OldestTransaction: null });
-    }
-
-    [Theory]
-    [InlineData("\"freeBytes\": 5242880", "has only 5 MiB left")]
-    [InlineData("\"oldestTransactionSeconds\": 3600", "open for 60 minutes")]
-    [InlineData("\"freeBytes\": 9000000000, \"oldestTransactionSeconds\": 60", null)]
-    public void Doctor_warns_of_little_room_and_of_an_old_transaction(string members, string? problem)
-    {
-        var findings = UsageHealth.Examine(JsonNode.Parse($$"""{"id": "a1", {{members}}}""")!);
-
-        if (problem is null) Assert.Empty(findings);
-        else Assert.Contains(problem, Assert.Single(findings, finding => !finding.IsGood).Text);
     }
 
     [Fact]

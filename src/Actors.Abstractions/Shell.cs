@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Actors.Cli.Output;
+namespace Actors;
 
 /// <summary>Writes commands that people paste into a shell. Others may have chosen the names in them.</summary>
 internal static class Shell
@@ -19,10 +19,14 @@ internal static class Shell
         return isPlain ? text : Quote(text);
     }
 
+    /// <summary>Whether a terminal could act on a character: a control, or a mark that changes the direction of what follows.</summary>
+    internal static bool IsUnsafe(char character)
+        => char.IsControl(character) || character is (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069') or '\u2028' or '\u2029';
+
     /// <summary>Returns a text in quotes. Control characters are written as bytes, which bash and zsh restore.</summary>
     internal static string Quote(string text)
     {
-        if (Cell.Clean(text) == text) return $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        if (!text.Any(IsUnsafe)) return $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
         var bytes = Encoding.UTF8.GetBytes(text).Select(one => char.IsAsciiLetterOrDigit((char)one) ? $"{(char)one}" : $"\\x{one:x2}");
         return $"$'{string.Concat(bytes)}'";
