@@ -71,14 +71,16 @@ tests:
     input_series:
       - {series: 'actors_job_age_seconds{definition="letter", instance="a"}', values: 3600+60x20 0+0x5}
       - {series: 'actors_job_age_seconds{definition="letter", instance="b"}', values: 3590+60x20 0+0x5}
-      - {series: 'actors_job_age_seconds{definition="import", instance="a"}', values: 0+0x15 90000+60x5 0+0x5}
+      - {series: 'actors_job_age_seconds{definition="import", instance="a"}', values: 0+0x25 90000+60x5 0+0x5}
+      - {series: 'actors_problems{problem="jobs-behind", instance="a"}', values: 0 1+0x19 0+0x4 1+0x5 0+0x5}
     alert_rule_test:
       - {eval_time: 10m, alertname: ActorsJobsBehind}
       - eval_time: 20m
         alertname: ActorsJobsBehind
         exp_alerts:
-          - exp_labels: {severity: warn, definition: letter}
+          - exp_labels: {severity: warn}
             exp_annotations:
-              summary: A job 'letter' has been due for 1h 20m 0s, and has not begun.
+              summary: A job has been due for 1h 20m 0s, and has not begun.
               description: "'actors job classes' shows the backlog. Raise the limits of the class, or add silos that have it."
       - {eval_time: 22m, alertname: ActorsJobsBehind}
+      - {eval_time: 31m, alertname: ActorsJobsBehind}

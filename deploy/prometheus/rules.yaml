@@ -99,7 +99,7 @@ groups:
           summary: "{{ $value | humanize }} writes per second are refused because of a conflict."
           description: Some grains are active on two silos. This is safe but slow. It ends when all silos see the same members again.
       - alert: ActorsBackupOld
-        expr: min(actors_store_backup_age_seconds) > 26 * 3600
+        expr: min(actors_store_backup_age_seconds) and max(actors_problems{problem="backup-old"}) > 0
         for: 5m
         labels: {severity: warn}
         annotations:
@@ -131,13 +131,13 @@ groups:
           description: Its disk is full, or it is read-only. 'actors doctor' has the cause. The silos stay ready, and serve reads.
       - alert: ActorsStoreDiskLow
         expr: >-
-          min by (database) (actors_store_disk_free_bytes) < 256 * 1024 * 1024
-          or min by (database) (predict_linear(actors_store_disk_free_bytes[6h], 24 * 3600)) < 0
+          max(actors_problems{problem="store-disk-low"}) > 0
+          or min(predict_linear(actors_store_disk_free_bytes[6h], 24 * 3600)) < 0
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: The disk of the database {{ $labels.database }} is almost full, or will be full within a day.
-          description: Free some space, or enlarge the disk. 'actors store show' has the sizes of records, receipts and events.
+          summary: The disk of a database is almost full, or will be full within a day.
+          description: Free some space, or enlarge the disk. 'actors store show' has the free space and the sizes of each database.
       - alert: ActorsStoreGrowing
         expr: >-
           max by (database, table) (actors_store_size_bytes) > 10 * 1024 * 1024 * 1024
@@ -150,13 +150,13 @@ groups:
             Check the room on its disk. If the load has not grown, look for a subscription that keeps old events, for a long transaction,
             and at autovacuum.
       - alert: ActorsTransactionOld
-        expr: max by (database) (actors_store_transaction_age_seconds) > 15 * 60
+        expr: max(actors_store_transaction_age_seconds) and max(actors_problems{problem="transaction-old"}) > 0
         labels: {severity: warn}
         annotations:
-          summary: A transaction in the database {{ $labels.database }} has been open for {{ $value | humanizeDuration }}.
+          summary: A transaction in a database has been open for {{ $value | humanizeDuration }}.
           description: >-
             PostgreSQL keeps every row version that it might see, so writes get slower and tables grow. Unless it is a backup, find it in
-            pg_stat_activity or pg_prepared_xacts, and end it.
+            pg_stat_activity or pg_prepared_xacts, and end it. 'actors doctor' names the database.
       - alert: ActorsStorePlanBlocked
         expr: max(actors_store_plan_obstacles) > 0
         for: 5m
@@ -194,13 +194,13 @@ groups:
         annotations:
           summary: "{{ $value }} jobs '{{ $labels.definition }}' have failed."
           description: "'actors job list --name {{ $labels.definition }} --status failed' shows them. Fix the cause, then use 'actors job retry-all'."
-      # A class that is paused has the age 0. After a pause or an operator's retry, old jobs get 15 minutes to begin.
+      # After a pause or an operator's retry, old jobs get 15 minutes to begin.
       - alert: ActorsJobsBehind
-        expr: max by (definition) (actors_job_age_seconds) > 60 * 60
+        expr: max(actors_job_age_seconds) and max(actors_problems{problem="jobs-behind"}) > 0
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: A job '{{ $labels.definition }}' has been due for {{ $value | humanizeDuration }}, and has not begun.
+          summary: A job has been due for {{ $value | humanizeDuration }}, and has not begun.
           description: "'actors job classes' shows the backlog. Raise the limits of the class, or add silos that have it."
       - alert: ActorsSagasWait
         expr: max by (definition) (actors_saga_unfinished{status="waiting"}) > 0
@@ -252,20 +252,13 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Timers of {{ $labels.actors_entity_type }} fail, and are retried.
-          description: GET /v1/overview names the entities. Deploy a build that can execute their commands, or cancel the timers.
+          description: Run 'actors doctor', which names the entities. Deploy a build that can execute their commands, or cancel the timers.
       - alert: ActorsScheduledRunsFail
         expr: sum by (outcome) (increase(actors_schedule_runs_total{outcome=~"failed|skipped"}[1h])) > 0
         labels: {severity: warn}
         annotations:
           summary: Runs of schedules have ended as {{ $labels.outcome }}.
           description: GET /v1/schedules shows their codes. Fix the cause, then run the schedule with 'actors schedule run'.
-      - alert: ActorsSubscriptionLags
-        expr: max by (subscription) (actors_subscription_lag_seconds) > 60
-        for: 5m
-        labels: {severity: warn}
-        annotations:
-          summary: "Subscription {{ $labels.subscription }} is {{ $value | humanizeDuration }} behind."
-          description: Its subscribers do not run, are too slow, or it is paused. GET /v1/subscriptions/{{ $labels.subscription }} shows its status.
       - alert: ActorsDeadLetters
         expr: max by (subscription) (actors_subscription_failed{status="dead-letter"}) > 0
         labels: {severity: warn}
@@ -280,7 +273,7 @@ groups:
           summary: Readers of the feed have missed events that were deleted.
           description: They were disconnected for longer than Actors:Sweeping:EventRetention, and must read the current state again.
 
-  # With these, all that makes 'actors doctor' fail has an alert.
+  # With these, all that makes 'actors doctor' fail has an alert. The server has the rules and limits of actors_problems.
   - name: actors-doctor
     rules:
       - alert: ActorsSiloNotActive
@@ -353,6 +346,13 @@ groups:
         annotations:
           summary: The last run of a schedule was not done.
           description: Run 'actors doctor', which names it. Fix the cause, then use 'actors schedule run'.
+      - alert: ActorsScheduledWorkFails
+        expr: max(actors_problems{problem="schedule-failing"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: The latest jobs or sagas of a schedule fail.
+          description: Run 'actors doctor', which names it. 'actors schedule runs' has the outcomes.
       - alert: ActorsScheduleOrphaned
         expr: max(actors_problems{problem="schedule-orphaned"}) > 0
         for: 5m
