@@ -28,6 +28,11 @@ public static class SecretJson
             || type.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Any(
                 parameter => string.Equals(parameter.Name, declared.Name, StringComparison.OrdinalIgnoreCase) && parameter.IsDefined(typeof(SecretAttribute))));
 
+    internal static bool IsMark(JsonElement value)
+        => value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1 && value.TryGetProperty(Member, out _);
+
+    internal static bool IsHidden(JsonElement value) => value.ValueKind == JsonValueKind.String && value.ValueEquals(Hidden);
+
     /// <summary>Returns JSON text with "***" instead of each secret.</summary>
     public static string Hide(string json) => Rewrite(json, hides: true);
 

@@ -49,6 +49,9 @@ internal class StoreRecords(RecordStore store) : StoreService(store)
 /// <summary>Finds records.</summary>
 internal sealed class StoreListings(RecordStore store) : StoreService(store)
 {
+    // Enough keys to meet every database that holds slots.
+    private const int ClockKeysMax = 16_384;
+
     internal bool HasSeveralDatabases => Store.Map.Members.Length > 1;
 
     /// <summary>Null unless every database has this index.</summary>
@@ -66,6 +69,20 @@ internal sealed class StoreListings(RecordStore store) : StoreService(store)
     internal IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanAhead(
         SlotRange slots, TimeSpan ahead, int limit, CancellationToken cancellationToken)
         => Store.ScanAhead(slots, ahead, limit, cancellationToken);
+
+    /// <summary>Returns the time of the database whose clock is furthest behind. So every later write has a later time.</summary>
+    internal async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken)
+    {
+        // Every read has its database's time, also that of a record which does not exist.
+        var map = Store.Map;
+        var keys = Enumerable.Range(0, ClockKeysMax).Select(number => RecordKey.Create("clock", $"{number}"))
+            .Where(key => map.ReaderOf(key) != SlotMap.None)
+            .DistinctBy(map.ReaderOf)
+            .Take(map.Members.Length)
+            .DefaultIfEmpty(RecordKey.Create("clock", "0"));
+        var reads = await Task.WhenAll(keys.Select(key => Store.ReadAsync(key, cancellationToken))).ConfigureAwait(false);
+        return reads.Min(read => read.Now);
+    }
 
     /// <summary>Lists records, and says whether more may follow: <see cref="RecordQuery.BytesMax"/> can end a page early.</summary>
     internal Task<RecordPage> PageAsync(RecordQuery query, CancellationToken cancellationToken) => Store.PageAsync(query, cancellationToken);

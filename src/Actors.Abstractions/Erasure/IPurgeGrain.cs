@@ -33,6 +33,10 @@ internal sealed record PurgeRequest
     /// <summary>Left out if it is null, because the key of a purge is a hash of this record's JSON.</summary>
     [Id(3), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Tag { get; init; }
+
+    /// <summary>With <see cref="Sagas"/>: those that have ended after this time are left, and count as unfinished.</summary>
+    [Id(4), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? EndedBy { get; init; }
 }
 
 /// <summary>The record of an entity or a saga.</summary>

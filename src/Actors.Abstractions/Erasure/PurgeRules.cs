@@ -9,6 +9,9 @@ internal static class PurgeRules
 {
     internal static bool HasEnded(SagaStatus status) => status is SagaStatus.Completed or SagaStatus.Compensated or SagaStatus.Terminated;
 
+    /// <summary>Whether a saga has ended only after the count that an operator has confirmed. Without a count, none has.</summary>
+    internal static bool HasEndedAfter(SagaDescription saga, DateTimeOffset? count) => saga.IsFinal && saga.UpdatedAt > count;
+
     internal static Refusal? ValidateRequestId(string id) => LeaseRules.ValidateText("request id", id, 1, EntityRules.RequestIdLengthMax);
 
     /// <summary>Returns what is wrong with the request, or null.</summary>

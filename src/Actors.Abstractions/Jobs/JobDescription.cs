@@ -47,7 +47,7 @@ public sealed record JobDescription
     [Id(6)]
     public required DateTimeOffset EnqueuedAt { get; init; }
 
-    /// <summary>When the job was or is due for its first attempt.</summary>
+    /// <summary>When the job was or is due for its first attempt. A retry before that time makes it due at once.</summary>
     [Id(7)]
     public required DateTimeOffset DueAt { get; init; }
 
@@ -97,6 +97,10 @@ public sealed record JobDescription
     [Id(42)]
     internal string StoredId { get; init; } = "";
 
+    /// <inheritdoc cref="SagaDescription.Cancellation"/>
+    [Id(43)]
+    internal SagaHistoryEntry? Cancellation { get; init; }
+
     /// <summary>Returns null if the saga is no job.</summary>
     internal static JobDescription? Of(SagaDescription saga) => saga.JobStatus is not { } status ? null : new JobDescription
     {
@@ -111,7 +115,8 @@ public sealed record JobDescription
         Context = saga.Context ?? ActorsContext.Empty,
         Tags = saga.Tags,
         EnqueuedAt = saga.JobKey?.EnqueuedAt ?? saga.StartedAt,
-        DueAt = saga.DueAt ?? saga.StartedAt,
+        DueAt = saga.RunEarlyAt ?? saga.DueAt ?? saga.StartedAt,
+        Cancellation = saga.Cancellation,
         UpdatedAt = saga.UpdatedAt,
         Attempts = saga.Attempts,
         NextAttemptAt = saga.NextAttemptAt,

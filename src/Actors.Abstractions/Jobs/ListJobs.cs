@@ -29,6 +29,15 @@ public sealed record ListJobs
     /// <summary>The <see cref="Page{T}.NextCursor"/> of the previous page; null for the first page.</summary>
     public string? Cursor { get; init; }
 
+    /// <inheritdoc cref="ListSagas.IsDue"/>
+    internal bool? IsDue { get; init; }
+
+    /// <inheritdoc cref="ListSagas.DueBy"/>
+    internal DateTimeOffset? DueBy { get; init; }
+
+    /// <inheritdoc cref="ListSagas.AsOf"/>
+    internal DateTimeOffset? AsOf { get; init; }
+
     internal Refusal? Validate()
     {
         if (Name is not null && Names.ValidateType("job name", Name) is { } wrong) return wrong;
@@ -48,11 +57,15 @@ public sealed record ListJobs
             JobStatus.Succeeded => [SagaStatus.Completed],
             JobStatus.Failed => [SagaStatus.Stuck],
             JobStatus.Cancelled => [SagaStatus.Compensated, SagaStatus.Terminated],
+            null when IsDue is not null => [SagaStatus.Running, SagaStatus.Waiting, SagaStatus.Paused],
             _ => [],
         },
         Tag = Tag,
         Prefix = Prefix ?? "",
         Code = Code,
+        IsDue = IsDue,
+        DueBy = DueBy,
+        AsOf = AsOf,
         Order = IsNewestFirst ? SagaOrder.StartedLast : null,
         IsSummary = true,
         Limit = Limit,

@@ -105,7 +105,7 @@ internal sealed record BreakTerm([property: Id(0)] long Term, [property: Id(1)] 
 
 /// <summary>
 /// Asks a leader to stop its work and resign, on an operator's request. The reply to its next heartbeat says so. After the policy's
-/// <see cref="LeaderPolicy.YieldGrace"/> its heartbeats are refused, so its term ends at the latest when its lease expires.
+/// <see cref="LeaderPolicy.YieldGrace"/> its heartbeats are refused. Its term lasts until it resigns or its lease expires.
 /// </summary>
 /// <param name="Term">The leader's term. If it is not current, nothing changes.</param>
 /// <param name="Reason">The reason, shown to the leader and kept with the term. 1 to 512 characters.</param>

@@ -66,14 +66,14 @@ internal static class LeaderRules
     public static Refusal? Validate(BreakTerm command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return LeaseRules.ValidateText("reason", command.Reason, 1, LeaseRules.TextLengthMax);
+        return LeaseRules.ValidateReason(command.Reason);
     }
 
     /// <summary>Returns the refusal of a handover, or null if it is valid.</summary>
     public static Refusal? Validate(HandOver command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return LeaseRules.ValidateText("reason", command.Reason, 1, LeaseRules.TextLengthMax)
+        return LeaseRules.ValidateReason(command.Reason)
             ?? (command.Successor is null ? null : ValidateCandidate(command.Successor));
     }
 

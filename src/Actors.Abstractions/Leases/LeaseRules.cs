@@ -48,6 +48,10 @@ internal static class LeaseRules
             .FirstOrDefault(refusal => refusal is not null);
     }
 
+    /// <summary>Returns the refusal of a reason that an action requires, or null if it is valid.</summary>
+    internal static Refusal? ValidateReason(string? reason)
+        => ValidateText("reason", string.IsNullOrWhiteSpace(reason) ? null : reason, 1, TextLengthMax);
+
     /// <summary>Returns the refusal of a text, or null if it is valid. The message calls it <paramref name="what"/>.</summary>
     public static Refusal? ValidateText(string what, string? text, int lengthMin, int lengthMax)
     {

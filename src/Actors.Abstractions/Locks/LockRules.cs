@@ -56,7 +56,7 @@ internal static class LockRules
     public static Refusal? Validate(BreakLock command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return LeaseRules.ValidateText("reason", command.Reason, 1, LeaseRules.TextLengthMax);
+        return LeaseRules.ValidateReason(command.Reason);
     }
 
     /// <summary>Returns what is wrong with the command, or null.</summary>
@@ -72,7 +72,7 @@ internal static class LockRules
     public static Refusal? Validate(RevokeLock command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return LeaseRules.ValidateText("reason", command.Reason, 1, LeaseRules.TextLengthMax)
+        return LeaseRules.ValidateReason(command.Reason)
             ?? LeaseRules.ValidateSpan("grace", command.Grace, TimeSpan.Zero, RevokeGraceMax);
     }
 

@@ -15,6 +15,10 @@ internal interface ISagaIndexGrain : IGrainWithStringKey
     [Alias("Count")]
     Task<Page<SagaCount>> CountAsync(ListSagas request, CancellationToken cancellationToken);
 
+    /// <summary>Returns the store's time for <see cref="ListSagas.AsOf"/>. Read it before the count that it stands for.</summary>
+    [Alias("ReadClock")]
+    Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken);
+
     /// <summary>Returns the saga classes of the called silo and the newest version of each definition in JSON, by name, the newest version first.</summary>
     [Alias("ListDefinitions")]
     Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken);
@@ -98,6 +102,18 @@ public sealed record ListSagas
     /// <summary>The status that the jobs must have besides <see cref="Statuses"/>; null for no condition.</summary>
     [Id(71)]
     internal JobStatus? JobStatus { get; init; }
+
+    /// <summary>Only jobs in the queue whose time has come, or only those whose time has not; null for no condition.</summary>
+    [Id(72)]
+    internal bool? IsDue { get; init; }
+
+    /// <summary>The time by which <see cref="IsDue"/> is decided. Null: <see cref="AsOf"/>, or else now.</summary>
+    [Id(73)]
+    internal DateTimeOffset? DueBy { get; init; }
+
+    /// <summary>Only sagas that are known to have met the conditions at this time too; null for no condition.</summary>
+    [Id(74)]
+    internal DateTimeOffset? AsOf { get; init; }
 
     /// <summary>For changes of many sagas. A prefix that was set to nothing is probably an unset variable, and would match all.</summary>
     internal Refusal? RefuseEmptyPrefix()

@@ -177,6 +177,14 @@ public sealed record SagaDescription
     [Id(110)]
     internal ImmutableArray<string>? Responses { get; init; }
 
+    /// <summary>When an operator has run a job before its time; null if none has.</summary>
+    [Id(120)]
+    internal DateTimeOffset? RunEarlyAt { get; init; }
+
+    /// <summary>The request to cancel a job; null if there was none, and for other sagas.</summary>
+    [Id(121)]
+    internal SagaHistoryEntry? Cancellation { get; init; }
+
     /// <summary>The locks that the saga holds or waits for.</summary>
     [Id(52)]
     public ImmutableArray<SagaLock> Locks { get; init; } = [];

@@ -20,7 +20,14 @@ public abstract record SubscriptionReply
     /// <param name="SigningKey">The key with which a new or changed webhook verifies requests, such as "whsec_..."; otherwise null.</param>
     [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.SubscriptionReply.Done")]
     public sealed record Done(
-        [property: Id(0)] SubscriptionDescription Subscription, [property: Id(1)] bool Created = false, [property: Id(2)] string? SigningKey = null) : SubscriptionReply;
+        [property: Id(0)] SubscriptionDescription Subscription,
+        [property: Id(1)] bool Created = false,
+        [property: Id(2)] string? SigningKey = null) : SubscriptionReply
+    {
+        /// <summary>How many failed events a retry has made due; null after other actions.</summary>
+        [Id(3)]
+        internal int? Retried { get; init; }
+    }
 
     /// <summary>The request was refused, and nothing changed.</summary>
     [GenerateSerializer, Immutable, Alias("Actors.Subscriptions.SubscriptionReply.Refused")]

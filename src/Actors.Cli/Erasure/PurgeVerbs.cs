@@ -23,6 +23,8 @@ internal static class PurgeVerbs
         new Part(Query, "prefix", "Only sagas whose id begins with this."),
         new Part(Query, "status", "Only sagas with this status.") { Words = ["completed", "compensated", "terminated"] },
         new Part(Query, "before", "Only sagas that were started before this time, such as 2026-12-21T08:00:00Z.", "startedBefore"),
+        new Part(QueryFlag, "dry-run", "Counts what would be purged, and changes nothing.", "dryRun"),
+        AsOfOption.Part,
         Reason);
 
     /// <summary>Tags cannot be listed, so this noun is not in the catalog.</summary>

@@ -15,6 +15,7 @@ internal static class JobVerbs
         new(Query, "prefix", "Only jobs whose id begins with this."),
         new(Query, "code", "Only jobs whose error has this code."),
         new(Query, "tag", "Only jobs with this tag."),
+        new(Query, "due", "Only jobs in the queue whose time has come, or has not.") { Words = ["true", "false"] },
     ];
 
     internal static Noun Noun { get; } = new(

@@ -20,7 +20,9 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Counts the jobs, and changes none." };
     private readonly Option<string?> _reason = new("--reason") { Description = "Why, for the audit events." };
     private readonly List<JsonNode> _unchanged = [];
+    private readonly AsOfOption _asOf = new();
     private int _changed;
+    private int _stopping;
 
     private string ChangedMember => done.ToLowerInvariant();
 
@@ -49,7 +51,7 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
     private Command Create(string description)
     {
         var command = new Command($"{verb}-all", description);
-        Option[] options = [.. _filters.Select(pair => pair.Option), _status, _all, _dryRun, _reason];
+        Option[] options = [.. _filters.Select(pair => pair.Option), _status, _all, _dryRun, _asOf.Option, _reason];
         Array.ForEach(options, command.Options.Add);
         command.SetAction(RunAsync);
         return command;
@@ -57,11 +59,12 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
 
     private async Task<int> CountAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var request = Filter(parsed, new ApiRequest(HttpMethod.Get, "/jobs/count")).With("status", parsed.GetValue(_status) ?? "failed");
+        var request = Filter(parsed, new ApiRequest(HttpMethod.Get, "/jobs/count")).With("status", parsed.GetValue(_status) ?? "failed")
+            .With("asOf", parsed.GetValue(_asOf.Option));
         var answer = (await global.Client(parsed).SendAsync(request, cancellationToken).ConfigureAwait(false)).With("count");
         var printer = new Printer(global.Json(parsed));
         if (printer.Json) printer.Write(answer);
-        Messages.Write($"Jobs that match: {answer["count"]}. None was {ChangedMember}.");
+        Messages.Write($"Jobs that match: {answer["count"]}. None was {ChangedMember}. {AsOfOption.Advise(answer["asOf"])}");
         return ExitCodes.Done;
     }
 
@@ -69,27 +72,49 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
     {
         if (parsed.GetValue(_dryRun)) return await CountAsync(parsed, cancellationToken).ConfigureAwait(false);
 
-        var request = RequestOf(parsed);
+        var request = RequestOf(parsed).With("asOf", await ReadAsOfAsync(parsed, cancellationToken).ConfigureAwait(false));
         try
         {
             await ActAsync(global.Client(parsed), request, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception fault) when (fault is ApiException or OperationCanceledException && _changed > 0)
+        catch (Exception fault) when (fault is ApiException or OperationCanceledException && _changed + _stopping > 0)
         {
-            Messages.Write($"Stopped early. {done}: at least {_changed}. Repeat the command for the others.");
+            Messages.Write($"Stopped early. {done}: at least {_changed}.{DescribeStopping()} Repeat the command for the others.");
             throw;
         }
 
         var printer = new Printer(global.Json(parsed));
-        if (printer.Json) printer.Write(new JsonObject { [ChangedMember] = _changed, [UnchangedMember] = new JsonArray([.. _unchanged]) });
+        if (printer.Json) printer.Write(ResultAsJson());
         else if (_unchanged.Count > 0) printer.WriteRows(_unchanged, "name id detail");
-        Messages.Write($"{done}: {_changed}. Not {ChangedMember}: {_unchanged.Count}.");
+        Messages.Write($"{done}: {_changed}. Not {ChangedMember}: {_unchanged.Count}.{DescribeStopping()}");
         return _unchanged.Count == 0 ? ExitCodes.Done : ExitCodes.Conflict;
     }
 
+    private JsonObject ResultAsJson()
+    {
+        var result = new JsonObject { [ChangedMember] = _changed, [UnchangedMember] = new JsonArray([.. _unchanged]) };
+        if (verb == "cancel") result["stopping"] = _stopping;
+        return result;
+    }
+
+    private string DescribeStopping() => _stopping == 0 ? "" : $" Asked to stop: {_stopping}. Those still run, and can succeed.";
+
+    private async Task<string?> ReadAsOfAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        // With --curl, the first request is printed, and that must be the action.
+        if (global.Curl(parsed)) return parsed.GetValue(_asOf.Option);
+
+        var count = new ApiRequest(HttpMethod.Get, "/jobs/count")
+            .With("name", FilterOf(parsed, "name")).With("prefix", FilterOf(parsed, "prefix")).With("status", "failed");
+        return await _asOf.ReadAsync(parsed, global.Client(parsed), count, cancellationToken).ConfigureAwait(false);
+    }
+
+    private string? FilterOf(ParseResult parsed, string name) => parsed.GetValue(_filters.Single(pair => pair.Part.Option == name).Option);
+
     private ApiRequest RequestOf(ParseResult parsed)
     {
-        var hasFilter = _filters.Exists(pair => parsed.GetValue(pair.Option) is not null);
+        // Like the status, --due leaves the jobs of all names.
+        var hasFilter = _filters.Exists(pair => pair.Part.Option != "due" && parsed.GetValue(pair.Option) is not null);
         if (!hasFilter && !parsed.GetValue(_all))
         {
             throw new UsageException("There is no filter. Add one such as --name, or --all for the jobs of all names.");
@@ -121,6 +146,7 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
             var page = request.With("cursor", cursor).WithHeader("Idempotency-Key", Guid.NewGuid().ToString("N"));
             var answer = (await VerbCommand.SendAsync(api, page, cancellationToken).ConfigureAwait(false)).With(ChangedMember);
             _changed += answer[ChangedMember]!.GetValue<int>();
+            _stopping += answer["stopping"]?.GetValue<int>() ?? 0;
             _unchanged.AddRange(answer[UnchangedMember]!.AsArray().Select(job => job!.DeepClone()));
             cursor = answer["nextCursor"]?.ToString();
         }

@@ -41,6 +41,7 @@ internal sealed class ManySagasCommand
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Lists the sagas, and changes none." };
     private readonly Option<string?> _reason = new("--reason") { Description = "Why, for the history." };
 
+    private readonly AsOfOption _asOf = new();
     private readonly SortedDictionary<BulkSkip, int> _skipped = [];
     private int _matches;
     private int _changed;
@@ -68,7 +69,7 @@ internal sealed class ManySagasCommand
     private Command Create(string description, params Option[] own)
     {
         var command = new Command($"{WireNames.Of(_verb)}-all", description);
-        Option[] options = [.. _filters.Select(pair => pair.Option), .. own, _all, _dryRun, _reason];
+        Option[] options = [.. _filters.Select(pair => pair.Option), .. own, _all, _dryRun, _asOf.Option, _reason];
         Array.ForEach(options, command.Options.Add);
         command.SetAction(RunAsync);
         return command;
@@ -86,12 +87,19 @@ internal sealed class ManySagasCommand
             var body = BodyOf(parsed);
             if (parsed.GetValue(_afterRefusal)) body["afterRefusal"] = true;
             throw new PrintedException(Filter(parsed, new ApiRequest(HttpMethod.Post, $"/sagas/actions/{WireNames.Of(_verb)}", body))
+                .With("asOf", parsed.GetValue(_asOf.Option))
                 .ToCurl(api.Url, CallerToken.FromEnvironment()));
         }
 
+        // With --curl, the first request is printed, and that must be the list.
+        var stuck = new ApiRequest(HttpMethod.Get, "/sagas/count")
+            .With("definition", FilterOf(parsed, "definition")).With("prefix", FilterOf(parsed, "prefix")).With("status", "stuck");
+        var asOf = _global.Curl(parsed)
+            ? parsed.GetValue(_asOf.Option)
+            : await _asOf.ReadAsync(parsed, api, stuck, cancellationToken).ConfigureAwait(false);
         try
         {
-            await VisitAsync(parsed, api, list, cancellationToken).ConfigureAwait(false);
+            await VisitAsync(parsed, api, list.With("asOf", asOf), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception fault) when (fault is ApiException or OperationCanceledException && _matches > 0)
         {
@@ -101,7 +109,7 @@ internal sealed class ManySagasCommand
 
         foreach (var (skip, count) in _skipped) Messages.Write($"Skipped as {WireNames.Of(skip)}: {count}. {AdviceFor(skip)}");
         var changed = Retries ? $"Retried: {_changed}." : $"Cancelled: {_changed}.";
-        Messages.Write($"Sagas that match: {_matches}. {(isDry ? $"None was {Done}." : changed)}");
+        Messages.Write($"Sagas that match: {_matches}. {(isDry ? $"None was {Done}. {AsOfOption.Advise(asOf)}" : changed)}");
         return isDry || _changed == _matches ? ExitCodes.Done : ExitCodes.Conflict;
     }
 

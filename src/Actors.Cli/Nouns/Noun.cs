@@ -66,6 +66,8 @@ internal sealed record Part(Place Place, string Option, string Description, stri
 {
     internal bool Required { get; init; }
 
+    internal bool IsFlag => Place is Place.Flag or Place.QueryFlag;
+
     /// <summary>The allowed values; empty for any.</summary>
     internal IReadOnlyList<string> Words { get; init; } = [];
 
@@ -91,4 +93,7 @@ internal enum Place
 
     /// <summary>An option without a value, which sends true.</summary>
     Flag = 8,
+
+    /// <summary>An option without a value, which sends true in the query.</summary>
+    QueryFlag = 9,
 }

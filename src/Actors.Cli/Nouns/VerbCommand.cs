@@ -27,8 +27,8 @@ internal sealed partial class VerbCommand
     {
         (_global, _noun, _verb) = (global, noun, verb);
         _arguments = [.. Placeholders().Matches(verb.Path).Select(match => Completion.Argument(global, noun, match.Groups[1].Value))];
-        _options = [.. verb.Options.Where(part => part.Place != Place.Flag).Select(part => (part, ToOption(part)))];
-        _flags = [.. verb.Options.Where(part => part.Place == Place.Flag).Select(part => (part, ToFlag(part)))];
+        _options = [.. verb.Options.Where(part => !part.IsFlag).Select(part => (part, ToOption(part)))];
+        _flags = [.. verb.Options.Where(part => part.IsFlag).Select(part => (part, ToFlag(part)))];
         _json = new("JSON")
         {
             Description = "The JSON to send, its file, or '-' for standard input." + (verb.WritesDocument ? "" : " [default in a terminal: {}]"),
@@ -143,6 +143,11 @@ internal sealed partial class VerbCommand
             }
 
             if (value is null) continue;
+            if (part is { Option: "reason", Required: true } && string.IsNullOrWhiteSpace(value))
+            {
+                throw new UsageException("The value of --reason is empty. Say why.");
+            }
+
             var member = part.Member ?? part.Option;
             if (part.Place == Place.Query) request = request.With(member, value);
             else if (part.Place == Place.IfMatch) request = request.WithHeader("If-Match", ToTag(part, value));
@@ -151,7 +156,12 @@ internal sealed partial class VerbCommand
             else body[member] = part.Place == Place.Text ? value : JsonArgument.ReadNumber(part.Option, value);
         }
 
-        foreach (var (part, _) in _flags.Where(flag => parsed.GetValue(flag.Option))) body[part.Member ?? part.Option] = true;
+        foreach (var (part, _) in _flags.Where(flag => parsed.GetValue(flag.Option)))
+        {
+            if (part.Place == Place.QueryFlag) request = request.With(part.Member ?? part.Option, "true");
+            else body[part.Member ?? part.Option] = true;
+        }
+
         if (_verb.Json is { } place)
         {
             var json = JsonArgument.Read(parsed.GetValue(_json));

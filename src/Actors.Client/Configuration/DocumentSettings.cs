@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Actors.Entities.Documents;
 using Microsoft.Extensions.Configuration;
 
 namespace Actors.Configuration;
@@ -37,7 +36,7 @@ internal sealed class DocumentSettings
     }
 
     private static (JsonElement Value, bool IsSecret) Reveal(JsonElement value, bool isSecret)
-        => DocumentSecrets.IsSecret(value) ? Reveal(value.GetProperty(SecretJson.Member), isSecret: true) : (value, isSecret);
+        => SecretJson.IsMark(value) ? Reveal(value.GetProperty(SecretJson.Member), isSecret: true) : (value, isSecret);
 
     private static string Combine(string? parent, string name) => parent is null ? name : ConfigurationPath.Combine(parent, name);
 

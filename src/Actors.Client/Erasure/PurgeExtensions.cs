@@ -79,8 +79,9 @@ public static class PurgeExtensions
             Statuses = filter.Statuses.IsDefault ? [] : filter.Statuses,
             Cursor = null,
             Order = null,
+            AsOf = null,
         };
-        return RunAsync(sagas.Calls, new PurgeRequest { Sagas = conditions }, options, cancellationToken);
+        return RunAsync(sagas.Calls, new PurgeRequest { Sagas = conditions, EndedBy = filter.AsOf }, options, cancellationToken);
     }
 
     /// <summary>

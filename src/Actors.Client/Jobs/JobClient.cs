@@ -128,7 +128,10 @@ public sealed class JobClient
             .ConfigureAwait(false);
         var job = handle.Describe(done.Saga);
 
-        if (done.Created || FindDifference(job, at, done.HasOtherContext is true) is not { } difference) return (handle, job, done.Created);
+        // A repeat has the time of the first call, also if an operator has run the job earlier.
+        var first = job with { DueAt = done.Saga.DueAt ?? job.DueAt };
+        var difference = done.Created ? null : FindDifference(first, at, done.HasOtherContext is true);
+        if (difference is null) return (handle, job, done.Created);
         var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id, or a key.";
         throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
     }

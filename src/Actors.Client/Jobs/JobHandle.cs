@@ -143,7 +143,7 @@ public sealed class JobHandle
     private async Task<JobDescription> AsJobAsync(Task<SagaDescription> call)
         => Describe(await InWordsOfJobsAsync(call).ConfigureAwait(false));
 
-    private async Task<T> InWordsOfJobsAsync<T>(Task<T> call)
+    internal async Task<T> InWordsOfJobsAsync<T>(Task<T> call)
     {
         try
         {

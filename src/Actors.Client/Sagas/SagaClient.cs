@@ -108,6 +108,10 @@ public sealed class SagaClient
     public async Task<ImmutableArray<SagaCount>> CountByStatusAsync(ListSagas request, CancellationToken cancellationToken = default)
         => (await _calls.ListAsync(attempt => Index.CountAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Items;
 
+    /// <inheritdoc cref="ISagaIndexGrain.ReadClockAsync"/>
+    internal Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken)
+        => _calls.ReadAsync(attempt => Index.ReadClockAsync(attempt), cancellationToken);
+
     /// <summary>Returns the saga classes of a silo and the newest version of each definition in JSON, by name, the newest version first.</summary>
     public async Task<ImmutableArray<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken = default)
         => (await _calls.ListAsync(attempt => Index.ListDefinitionsAsync(attempt), cancellationToken).ConfigureAwait(false)).Items;

@@ -49,12 +49,15 @@ public sealed class SubscriptionClient
     /// <returns>The subscription after the action.</returns>
     /// <exception cref="ActorsException">The action was refused, or its outcome is unknown; then repeat it.</exception>
     public async Task<SubscriptionDescription> ActAsync(string name, ActOnSubscription command, CancellationToken cancellationToken = default)
+        => (await ExecuteAsync(name, command, cancellationToken).ConfigureAwait(false)).Subscription;
+
+    internal async Task<SubscriptionReply.Done> ExecuteAsync(string name, ActOnSubscription command, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(command);
         var grain = Grain(name);
         if (command.RequestId is null) command = command with { RequestId = RequestIds.New() };
         var reply = await _calls.InvokeAsync(attempt => grain.ActAsync(command, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
-        return reply is SubscriptionReply.Refused refused ? throw new ActorsException(refused.Refusal) : ((SubscriptionReply.Done)reply).Subscription;
+        return reply is SubscriptionReply.Refused refused ? throw new ActorsException(refused.Refusal) : (SubscriptionReply.Done)reply;
     }
 
     /// <summary>Forgets a subscription and its position. If its subscribers still run, they create it again.</summary>

@@ -92,9 +92,12 @@ internal static class EntityEndpoints
         return TypedResults.Ok(new CountBody(await actors.Entities.CountAsync(request, cancellationToken).ConfigureAwait(false)));
     }
 
-    private static async Task<Ok<ListBody<EntityTypeBody>>> ListTypesAsync(ActorsClient actors, CancellationToken cancellationToken)
-        => TypedResults.Ok(new ListBody<EntityTypeBody>([.. (await actors.Entities.ListTypesAsync(cancellationToken).ConfigureAwait(false))
-            .Where(type => !SecurityEntities.Contains(type.Type)).Select(EntityTypeBody.Of)]));
+    private static async Task<Ok<ListBody<EntityTypeBody>>> ListTypesAsync(HttpContext http, ActorsClient actors)
+    {
+        var types = await actors.Entities.ListTypesAsync(http.RequestAborted).ConfigureAwait(false);
+        var shown = types.Where(type => !SecurityEntities.Contains(type.Type) && Caller.MayList(http, type.Type));
+        return TypedResults.Ok(new ListBody<EntityTypeBody>([.. shown.Select(EntityTypeBody.Of)]));
+    }
 
     internal static void WriteHeaders(HttpResponse response, Executed executed)
     {

@@ -21,7 +21,8 @@ internal static class PurgeEndpoints
             .WithSummary("Erases the data of a saga that has ended, with the contents of its events, receipts and dead letters.")
             .ProducesProblems(ActorsErrorCode.NotFound, SagaNotEnded);
         v1.MapPost("/sagas/purge", PurgeSagasAsync).WithName("PurgeSagas").WithTags("Sagas")
-            .WithSummary("Purges all sagas that have ended and match the filters of the list. It needs at least one besides the status.")
+            .WithSummary("Purges all sagas that have ended and match the filters of the list. It needs at least one besides the status."
+                + " With 'dryRun=true', it only counts them.")
             .ProducesProblems(UnknownSagaDefinition, SagaNotEnded);
         v1.MapPost("/tags/{tag}/purge", PurgeTagAsync).WithName("PurgeTag").WithTags("Sagas")
             .WithSummary("Deletes the schedules with a tag, cancels and purges its jobs and sagas, and then purges its entities.")
@@ -48,9 +49,24 @@ internal static class PurgeEndpoints
         CancellationToken cancellationToken)
         => AnswerAsync(actors.Sagas.Get(definition, id).PurgeAsync(OptionsOf(key, body), cancellationToken));
 
-    private static Task<Ok<PurgedBody>> PurgeSagasAsync(
-        ActorsClient actors, SagaFilter filter, IdempotencyKey key, OptionalBody<PurgeBody> body, CancellationToken cancellationToken)
-        => AnswerAsync(actors.Sagas.PurgeAsync(filter.Request, OptionsOf(key, body), cancellationToken));
+    private static async Task<Ok<PurgedBody>> PurgeSagasAsync(
+        ActorsClient actors,
+        SagaFilter filter,
+        DryRun dryRun,
+        IdempotencyKey key,
+        OptionalBody<PurgeBody> body,
+        CancellationToken cancellationToken)
+    {
+        if (!dryRun.IsSet)
+        {
+            return await AnswerAsync(actors.Sagas.PurgeAsync(filter.Request, OptionsOf(key, body), cancellationToken))
+                .ConfigureAwait(false);
+        }
+
+        var asOf = filter.Request.AsOf ?? await actors.Sagas.ReadClockAsync(cancellationToken).ConfigureAwait(false);
+        var result = await new PurgePreview(actors.Sagas, asOf).CountAsync(filter.Request, cancellationToken).ConfigureAwait(false);
+        return TypedResults.Ok(new PurgedBody(result.Purged, result.Unfinished, AsOf: AsOf.Write(asOf)));
+    }
 
     private static PurgeOptions OptionsOf(IdempotencyKey key, OptionalBody<PurgeBody> body)
         => new() { Reason = body.Value?.Reason, RequestId = key.Value };
@@ -59,6 +75,15 @@ internal static class PurgeEndpoints
     {
         var result = await purge.ConfigureAwait(false);
         return TypedResults.Ok(new PurgedBody(result.Purged, result.Unfinished));
+    }
+
+    /// <summary>Whether a purge only counts.</summary>
+    internal sealed record DryRun(bool IsSet) : IRequestParameter<DryRun>
+    {
+        public static DryRun Read(HttpRequest request, string name) => new(QueryFlag.Read(request, name).IsSet);
+
+        public static IEnumerable<ParameterDescription> Describe(string name)
+            => [ParameterDescription.Query<bool>(name, "'true' counts what would be purged, and changes nothing.")];
     }
 
     /// <summary>A purge.</summary>
@@ -72,8 +97,10 @@ internal static class PurgeEndpoints
     /// Only for a tag: where data can remain that is not counted. "entity/{type}" has entities without a tag of this kind.
     /// "outbox/{name}" has failed messages.
     /// </param>
+    /// <param name="AsOf">Only in a dry run. A purge with it leaves what has ended since, and counts that as unfinished.</param>
     internal sealed record PurgedBody(
         long Purged,
         long Unfinished,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? NotReached = null);
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? NotReached = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? AsOf = null);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Actors.Requests;
 using Actors.Sagas;
 using Microsoft.AspNetCore.Builder;
@@ -23,7 +24,7 @@ internal static class BulkJobEndpoints
                 + " Repeat it with the cursor until there is none.")
             .ProducesProblems(InvalidCursor, RequestIdReused);
         jobs.MapPost("/actions/cancel", CancelAsync).WithName("CancelJobs")
-            .WithSummary("Cancels one page of the jobs that match. It needs a status, and another filter or 'all' in the body."
+            .WithSummary("Cancels one page of the jobs that match. It needs a status or 'due', and another filter or 'all' in the body."
                 + " Repeat it with the cursor until there is none.")
             .ProducesProblems(InvalidCursor, RequestIdReused);
     }
@@ -45,7 +46,7 @@ internal static class BulkJobEndpoints
         var request = filter.Request with { Status = status.Value ?? JobStatus.Failed, Limit = page.Limit, Cursor = page.Cursor };
         var retry = ActionOf(SagaVerb.Retry, body.Value?.Reason, key);
         var done = await ActAsync(actors.Jobs, request, retry, http.RequestAborted).ConfigureAwait(false);
-        return TypedResults.Ok(new RetriedJobsBody(done.Changed, done.Skipped, done.NextCursor));
+        return TypedResults.Ok(new RetriedJobsBody(done.Changed.Count, done.Skipped, done.NextCursor));
     }
 
     private static async Task<Ok<CancelledJobsBody>> CancelAsync(
@@ -57,7 +58,8 @@ internal static class BulkJobEndpoints
         IdempotencyKey key,
         OptionalBody<CancelJobsBody> body)
     {
-        if (status.Value is null or JobStatus.Succeeded or JobStatus.Cancelled)
+        var namesNoState = status.Value is null && filter.Request.IsDue is null;
+        if (namesNoState || status.Value is JobStatus.Succeeded or JobStatus.Cancelled)
         {
             throw RequestHeaders.Refuse("Name the jobs' status: 'scheduled', 'running', 'retrying' or 'failed'. Nothing was changed.");
         }
@@ -71,7 +73,8 @@ internal static class BulkJobEndpoints
         var request = filter.Request with { Status = status.Value, Limit = page.Limit, Cursor = page.Cursor };
         var cancel = ActionOf(SagaVerb.Cancel, body.Value?.Reason, key);
         var done = await ActAsync(actors.Jobs, request, cancel, http.RequestAborted).ConfigureAwait(false);
-        return TypedResults.Ok(new CancelledJobsBody(done.Changed, done.Skipped, done.NextCursor));
+        var cancelled = done.Changed.Count(after => after == JobStatus.Cancelled);
+        return TypedResults.Ok(new CancelledJobsBody(cancelled, done.Changed.Count - cancelled, done.Skipped, done.NextCursor));
     }
 
     private static ActOnSaga ActionOf(SagaVerb verb, string? reason, IdempotencyKey key)
@@ -81,6 +84,7 @@ internal static class BulkJobEndpoints
     {
         var found = await jobs.ListAsync(request, cancellationToken).ConfigureAwait(false);
         var rules = new BulkRules(action.Verb, NamesRestored: request.Code == SagaErrorCodes.Restored, NamesRefused: false);
+        ConcurrentQueue<JobStatus> changed = [];
         List<SkippedJobBody> skipped = [];
         foreach (var batch in found.Items.Chunk(ActionsAtOnce))
         {
@@ -88,7 +92,7 @@ internal static class BulkJobEndpoints
             skipped.AddRange(outcomes.OfType<SkippedJobBody>());
         }
 
-        return new Outcome(found.Items.Length - skipped.Count, skipped, found.NextCursor);
+        return new Outcome(changed, skipped, found.NextCursor);
 
         async Task<SkippedJobBody?> ActOnOneAsync(JobDescription job)
         {
@@ -98,7 +102,8 @@ internal static class BulkJobEndpoints
             try
             {
                 var listed = action with { IfVersion = job.Version };
-                await jobs.Get(job.Name, job.StoredId).Saga.ActAsync(listed, cancellationToken).ConfigureAwait(false);
+                var handle = jobs.Get(job.Name, job.StoredId);
+                changed.Enqueue(handle.Describe(await handle.Saga.ActAsync(listed, cancellationToken).ConfigureAwait(false)).Status);
                 return null;
             }
             catch (ActorsException refused) when (IsAboutOneJob(refused.Code))
@@ -121,10 +126,12 @@ internal static class BulkJobEndpoints
     internal sealed record CancelJobsBody(string? Reason = null, bool? All = null);
 
     /// <summary>The result of a cancellation of several jobs.</summary>
-    /// <param name="Cancelled">The number of jobs that have stored it. One that runs is asked to stop, and can still succeed.</param>
+    /// <param name="Cancelled">The number of jobs that are cancelled.</param>
+    /// <param name="Stopping">The number of running jobs that were only asked to stop. They can still succeed.</param>
     /// <param name="NotCancelled">The others that match.</param>
     /// <param name="NextCursor">The cursor of the next page. Left out if there is none.</param>
-    internal sealed record CancelledJobsBody(int Cancelled, IReadOnlyList<SkippedJobBody> NotCancelled, string? NextCursor);
+    internal sealed record CancelledJobsBody(int Cancelled, int Stopping, IReadOnlyList<SkippedJobBody> NotCancelled, string? NextCursor);
 
-    private sealed record Outcome(int Changed, List<SkippedJobBody> Skipped, string? NextCursor);
+    /// <summary>The status of each job that has accepted the action, and the other jobs.</summary>
+    private sealed record Outcome(IReadOnlyCollection<JobStatus> Changed, List<SkippedJobBody> Skipped, string? NextCursor);
 }

@@ -31,7 +31,11 @@ internal static class JobBodies
         job.FailedAttempts.IsDefaultOrEmpty ? null : [.. job.FailedAttempts.Select(attempt => Of(attempt, mayRead))],
         mayRead ? job.StackTrace : null,
         job.Key,
-        job.NextRunAt);
+        job.NextRunAt,
+        job.Cancellation is { } cancellation ? Of(cancellation, mayRead) : null);
+
+    private static JobCancellationBody Of(SagaHistoryEntry cancellation, bool mayRead)
+        => mayRead ? new(cancellation.At, cancellation.Detail, cancellation.By) : new(cancellation.At, Reason: null, By: null);
 
     private static JobAttemptBody Of(JobAttempt attempt, bool mayRead)
         => new(attempt.Number, attempt.At, attempt.Code, mayRead ? attempt.Detail : Hidden);
@@ -61,7 +65,7 @@ internal static class JobBodies
 
     /// <summary>An operator's action on a job.</summary>
     /// <param name="Reason">Why. Kept in the audit event.</param>
-    /// <param name="Input">With 'retry': the input with which the job runs.</param>
+    /// <param name="Input">With 'retry': the input with which the job runs. A secret that is still '***' is kept.</param>
     internal sealed record JobActionBody(string? Reason = null, JsonElement? Input = null);
 
     /// <summary>A retry of several jobs.</summary>
@@ -86,7 +90,7 @@ internal static class JobBodies
     /// <param name="Status">Its status.</param>
     /// <param name="Version">Rises when it fails, is retried by an operator, or ends.</param>
     /// <param name="EnqueuedAt">When it reached the cluster.</param>
-    /// <param name="DueAt">When it was or is due for its first attempt.</param>
+    /// <param name="DueAt">When it was or is due for its first attempt. A retry before that time makes it due at once.</param>
     /// <param name="UpdatedAt">When its version last rose.</param>
     /// <param name="Attempts">How many attempts have failed since it was enqueued or retried. 0 once it has ended.</param>
     /// <param name="NextAttemptAt">When it is tried next. The time of a retry has passed while that waits for a limit, or runs.</param>
@@ -101,6 +105,7 @@ internal static class JobBodies
     /// <param name="StackTrace">The stack trace of the last of those. It needs the right to read the job.</param>
     /// <param name="Key">Its key, which is also its id. Left out if it has none.</param>
     /// <param name="NextRunAt">When one more run is due, because the key was enqueued after this run had begun.</param>
+    /// <param name="Cancellation">Set once a cancellation was asked for. A job that runs can still succeed after that.</param>
     internal sealed record JobBody(
         string Name,
         string Id,
@@ -121,7 +126,14 @@ internal static class JobBodies
         IReadOnlyList<JobAttemptBody>? FailedAttempts,
         string? StackTrace,
         string? Key,
-        DateTimeOffset? NextRunAt);
+        DateTimeOffset? NextRunAt,
+        JobCancellationBody? Cancellation);
+
+    /// <summary>The request to cancel a job.</summary>
+    /// <param name="At">When it arrived.</param>
+    /// <param name="Reason">Why. It needs the right to read the job.</param>
+    /// <param name="By">The caller. It needs the right to read the job.</param>
+    internal sealed record JobCancellationBody(DateTimeOffset At, string? Reason, string? By);
 
     /// <summary>An attempt that has failed.</summary>
     /// <param name="Number">1 for the first one since the job was enqueued or retried.</param>
@@ -143,5 +155,6 @@ internal static class JobBodies
     /// <summary>The number of jobs.</summary>
     /// <param name="Count">All together.</param>
     /// <param name="ByStatus">By status.</param>
-    internal sealed record JobCountBody(long Count, IReadOnlyDictionary<string, long> ByStatus);
+    /// <param name="AsOf">Pass it to an action with the same filters. That then changes nothing that was not counted.</param>
+    internal sealed record JobCountBody(long Count, IReadOnlyDictionary<string, long> ByStatus, string AsOf);
 }

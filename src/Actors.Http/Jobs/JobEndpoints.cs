@@ -59,7 +59,7 @@ internal static class JobEndpoints
         var handle = actors.Jobs.Get(name, id);
         var mayRead = Caller.Can(http, Verb.Read);
         var stream = new RecordStream<SagaDescription>(http, "job", saga => Of(handle.Describe(saga), mayRead));
-        return stream.OpenAsync(handle.Observe(last.ToVersion()));
+        return handle.InWordsOfJobsAsync(stream.OpenAsync(handle.Observe(last.ToVersion())));
     }
 
     private static async Task<Versioned<JobBody>> ActAsync(
@@ -119,9 +119,11 @@ internal static class JobEndpoints
     private static async Task<Ok<JobCountBody>> CountAsync(
         ActorsClient actors, JobFilter filter, QueryWord<JobStatus> status, CancellationToken cancellationToken)
     {
-        var counts = await actors.Jobs.CountByStatusAsync(filter.Request with { Status = status.Value }, cancellationToken)
-            .ConfigureAwait(false);
-        return TypedResults.Ok(new JobCountBody(counts.Values.Sum(), counts.ToDictionary(one => WireNames.Of(one.Key), one => one.Value)));
+        var asOf = filter.Request.AsOf ?? await actors.Sagas.ReadClockAsync(cancellationToken).ConfigureAwait(false);
+        var request = filter.Request with { Status = status.Value, DueBy = asOf };
+        var counts = await actors.Jobs.CountByStatusAsync(request, cancellationToken).ConfigureAwait(false);
+        var byStatus = counts.ToDictionary(one => WireNames.Of(one.Key), one => one.Value);
+        return TypedResults.Ok(new JobCountBody(byStatus.Values.Sum(), byStatus, AsOf.Write(asOf)));
     }
 
     private static Versioned<JobBody> Answer(HttpContext http, JobDescription job, int status)

@@ -13,6 +13,8 @@ internal sealed record JobFilter(ListJobs Request) : IRequestParameter<JobFilter
         Prefix = SagaFilter.Text(request, "prefix") ?? "",
         Code = SagaFilter.Text(request, "code"),
         Tag = SagaFilter.Text(request, "tag"),
+        IsDue = ReadDue(request),
+        AsOf = AsOf.Read(request),
     });
 
     public static IEnumerable<ParameterDescription> Describe(string name) =>
@@ -21,7 +23,17 @@ internal sealed record JobFilter(ListJobs Request) : IRequestParameter<JobFilter
         ParameterDescription.Query<string>("prefix", "The beginning of the id."),
         ParameterDescription.Query<string>("code", "The code of the error."),
         ParameterDescription.Query<string>("tag", "A tag that the job was enqueued with."),
+        ParameterDescription.Query<bool>("due", "Only jobs that wait in the queue: 'true' if their time has come, 'false' if it has not."),
+        AsOf.Parameter,
     ];
+
+    private static bool? ReadDue(HttpRequest request) => SagaFilter.Text(request, "due") switch
+    {
+        null => null,
+        "true" => true,
+        "false" => false,
+        var other => throw RequestHeaders.Refuse($"'due' is '{other}'. Use 'true' or 'false', or leave it out."),
+    };
 }
 
 /// <summary>An order of jobs.</summary>

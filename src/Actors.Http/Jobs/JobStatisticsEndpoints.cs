@@ -1,3 +1,4 @@
+using Actors.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -12,11 +13,18 @@ internal static class JobStatisticsEndpoints
         .MapGet("/job-classes", ListAsync).WithTags("Jobs").WithName("ListJobClasses")
         .WithSummary("Lists the classes of jobs by name, with their unfinished jobs, the age of the oldest waiting one, and their rates.");
 
-    private static async Task<Ok<JobClassListBody>> ListAsync(ActorsClient actors, CancellationToken cancellationToken)
+    private static async Task<Ok<JobClassListBody>> ListAsync(HttpContext http, ActorsClient actors, CancellationToken cancellationToken)
     {
         var classes = await actors.JobStatistics.ListAsync(cancellationToken).ConfigureAwait(false);
         var pauses = (await actors.Jobs.Pauses.ListAsync(cancellationToken).ConfigureAwait(false)).ToDictionary(pause => pause.Name);
-        return TypedResults.Ok(new JobClassListBody([.. classes.Select(jobs => Of(jobs, pauses.GetValueOrDefault(jobs.Name)))]));
+        return TypedResults.Ok(new JobClassListBody([.. classes.Where(jobs => Caller.MayList(http, jobs.Name)).Select(Describe)]));
+
+        JobClassBody Describe(JobStatistics jobs)
+        {
+            var wholeClass = new Need(Need.Sagas, Verb.See, $"{jobs.Name}/", IsPrefix: true);
+            var mayCount = Caller.Can(http, Verb.See) || Caller.Of(http).Can(wholeClass);
+            return mayCount ? Of(jobs, pauses.GetValueOrDefault(jobs.Name)) : new JobClassBody(jobs.Name);
+        }
     }
 
     private static JobClassBody Of(JobStatistics jobs, JobPause? pause) => new(
@@ -36,7 +44,7 @@ internal static class JobStatisticsEndpoints
     /// <param name="Items">Those that are registered, paused or have jobs, by name.</param>
     internal sealed record JobClassListBody(IReadOnlyList<JobClassBody> Items);
 
-    /// <summary>A class of jobs in the whole cluster. The numbers are up to 10 seconds old.</summary>
+    /// <summary>A class of jobs. The numbers are up to 10 seconds old. Who may see only some of its jobs gets only the name.</summary>
     /// <param name="Name">The name of its jobs.</param>
     /// <param name="Waiting">The jobs whose time has come, and that have not begun.</param>
     /// <param name="Later">The jobs that wait for their time, or their next attempt's. A store without an index leaves it out.</param>
@@ -50,16 +58,16 @@ internal static class JobStatisticsEndpoints
     /// <param name="Pause">Left out unless the class is paused.</param>
     internal sealed record JobClassBody(
         string Name,
-        long Waiting,
-        long? Later,
-        long Running,
-        long Retrying,
-        long Failed,
-        double? AgeSeconds,
-        bool? Behind,
-        IReadOnlyList<long> SucceededPerMinute,
-        IReadOnlyList<long> FailedPerMinute,
-        JobPauseBody? Pause);
+        long? Waiting = null,
+        long? Later = null,
+        long? Running = null,
+        long? Retrying = null,
+        long? Failed = null,
+        double? AgeSeconds = null,
+        bool? Behind = null,
+        IReadOnlyList<long>? SucceededPerMinute = null,
+        IReadOnlyList<long>? FailedPerMinute = null,
+        JobPauseBody? Pause = null);
 
     /// <summary>The pause of a class of jobs.</summary>
     /// <param name="Since">When it began.</param>

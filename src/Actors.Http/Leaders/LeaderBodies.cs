@@ -81,7 +81,9 @@ internal static class LeaderBodies
 
     /// <summary>The leader should stop its work and resign.</summary>
     /// <param name="Reason">Why: the policy prefers another leader, or an operator has asked for a handover.</param>
-    /// <param name="Until">When its heartbeats are refused. Left out until a heartbeat has delivered the request.</param>
+    /// <param name="Until">
+    /// When its heartbeats are refused. The term lasts until it resigns or expires. Left out until a heartbeat has delivered the request.
+    /// </param>
     /// <param name="Detail">The operator's reason.</param>
     /// <param name="Successor">The candidate that the operator has chosen to lead next.</param>
     internal sealed record YieldBody(LeaderYieldReason Reason, DateTimeOffset? Until, string? Detail, string? Successor);

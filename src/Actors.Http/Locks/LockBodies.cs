@@ -101,7 +101,7 @@ internal static class LockBodies
     /// <summary>The holder was asked to release its lease.</summary>
     /// <param name="Reason">Why.</param>
     /// <param name="RequestedAt">Since when.</param>
-    /// <param name="Deadline">After this the lease can no longer be renewed.</param>
+    /// <param name="Deadline">After this the lease can no longer be renewed. It lasts until it is released or expires.</param>
     internal sealed record RevocationBody(string Reason, DateTimeOffset RequestedAt, DateTimeOffset Deadline);
 
     /// <summary>A renewal.</summary>

@@ -124,7 +124,7 @@ internal static class SagaBodies
 
     /// <summary>An operator's action on a saga.</summary>
     /// <param name="Reason">Why. Kept in the history.</param>
-    /// <param name="Input">With 'retry': the input with which the saga continues.</param>
+    /// <param name="Input">With 'retry': the input with which the saga continues. A secret that is still '***' is kept.</param>
     /// <param name="Result">With 'mark-done': the result of the step, which later steps can read.</param>
     /// <param name="Step">With 'mark-done': the step that the saga must be at.</param>
     /// <param name="Item">With 'mark-done': the item of a loop that the saga must be at, from 0.</param>
@@ -307,7 +307,8 @@ internal static class SagaBodies
     /// <summary>The number of sagas.</summary>
     /// <param name="Count">All together.</param>
     /// <param name="ByStatus">By status.</param>
-    internal sealed record SagaCountBody(long Count, IReadOnlyDictionary<string, long> ByStatus);
+    /// <param name="AsOf">Pass it to an action with the same filters. That then changes nothing that was not counted.</param>
+    internal sealed record SagaCountBody(long Count, IReadOnlyDictionary<string, long> ByStatus, string AsOf);
 
     /// <summary>A step.</summary>
     /// <param name="Name">Its name.</param>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Actors.Requests;
+using Actors.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -28,10 +29,11 @@ internal static class SagaDefinitionEndpoints
             .ProducesProblems(UnknownSagaDefinition, SagaDefinitionInUse);
     }
 
-    private static async Task<Ok<ListBody<SagaPlanBody>>> ListAsync(ActorsClient actors, CancellationToken cancellationToken)
+    private static async Task<Ok<ListBody<SagaPlanBody>>> ListAsync(HttpContext http, ActorsClient actors)
     {
-        var found = await actors.Sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
-        return TypedResults.Ok(new ListBody<SagaPlanBody>([.. found.Select(WithSchemas)]));
+        var found = await actors.Sagas.ListDefinitionsAsync(http.RequestAborted).ConfigureAwait(false);
+        var shown = found.Where(definition => Caller.MayList(http, definition.Plan.Definition));
+        return TypedResults.Ok(new ListBody<SagaPlanBody>([.. shown.Select(WithSchemas)]));
     }
 
     private static SagaPlanBody WithSchemas(SagaDefinitionDescription definition) => Of(definition.Plan) with

@@ -231,8 +231,10 @@ internal static class SagaEndpoints
 
     private static async Task<Ok<SagaCountBody>> CountAsync(ActorsClient actors, SagaFilter filter, CancellationToken cancellationToken)
     {
+        var asOf = filter.Request.AsOf ?? await actors.Sagas.ReadClockAsync(cancellationToken).ConfigureAwait(false);
         var counts = await actors.Sagas.CountByStatusAsync(filter.WithoutJobs, cancellationToken).ConfigureAwait(false);
-        return TypedResults.Ok(new SagaCountBody(counts.Sum(one => one.Count), counts.ToDictionary(one => WireNames.Of(one.Status), one => one.Count)));
+        var byStatus = counts.ToDictionary(one => WireNames.Of(one.Status), one => one.Count);
+        return TypedResults.Ok(new SagaCountBody(byStatus.Values.Sum(), byStatus, AsOf.Write(asOf)));
     }
 
     internal static Versioned<SagaBody> Answer(SagaDescription saga, int status = StatusCodes.Status200OK)

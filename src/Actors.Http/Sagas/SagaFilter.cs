@@ -21,6 +21,7 @@ internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFil
             IsRetrying = QueryFlag.Read(request, "retrying").IsSet,
             StartedFrom = Time(request, "startedFrom"),
             StartedBefore = Time(request, "startedBefore"),
+            AsOf = AsOf.Read(request),
         };
         return new SagaFilter(request.Query.TryGetValue("prefix", out var prefix) ? filter with { Prefix = prefix.ToString() } : filter);
     }
@@ -36,6 +37,7 @@ internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFil
         .. QueryFlag.Describe("retrying"),
         ParameterDescription.Query<string>("startedFrom", "Only sagas that were started at this time (RFC 3339) or later."),
         ParameterDescription.Query<string>("startedBefore", "Only sagas that were started before this time (RFC 3339)."),
+        AsOf.Parameter,
     ];
 
     /// <summary>The request for a list or a count, which has jobs only if it names their definition. A purge includes jobs.</summary>

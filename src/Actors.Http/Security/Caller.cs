@@ -21,6 +21,17 @@ internal sealed record Caller(string Name, IReadOnlyList<Right> Rights, DateTime
 
     internal bool Can(Need need) => Rights.Any(right => right.Covers(need));
 
+    /// <summary>Whether the caller may send a request, although a list may then have only a part of its items.</summary>
+    internal bool MayAsk(Need need) => Can(need) || (need.NarrowsTo is { } area && Rights.Any(right => right.Reaches(area, "")));
+
+    /// <summary>Whether the list of types, definitions or classes that the request asks for may show this one.</summary>
+    internal static bool MayList(HttpContext context, string type)
+    {
+        if (Can(context, Verb.See)) return true;
+        var area = Need.Of(OperationName.Of(context), context.Request)?.NarrowsTo;
+        return area is not null && Of(context).Rights.Any(right => right.Reaches(area, $"{type}/"));
+    }
+
     internal static Caller Of(HttpContext context) => context.Items[Item] as Caller ?? Anyone;
 
     /// <summary>Whether the caller may also do this with what the request is about.</summary>

@@ -49,7 +49,7 @@ internal sealed class CallerMiddleware(
         var need = required?.NeedOf(context.Request) ?? Need.Of(operation, context.Request);
         caller.Enter(context, need);
         var isForAll = operation is CallerEndpoints.Describe or CallerEndpoints.SignIn or CallerEndpoints.SignOut;
-        if (!isForAll && (need is null || !caller.Can(need)))
+        if (!isForAll && (need is null || !caller.MayAsk(need)))
         {
             await Problems.WriteAsync(context, Refuse(caller, need)).ConfigureAwait(false);
             return;

@@ -28,6 +28,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     /// <summary>Whether a right for any name is enough.</summary>
     internal bool IsForAnyName { get; init; }
 
+    /// <summary>For a list: a caller with only some rights in this area may ask too. The endpoint leaves out all other items.</summary>
+    internal string? NarrowsTo { get; init; }
+
     /// <summary>The one table from operation to need. An operation that it lacks is refused to everyone.</summary>
     private static readonly Dictionary<string, Func<HttpRequest, Need>> Table = new(StringComparer.Ordinal)
     {
@@ -102,7 +105,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["CountEntities"] = request => Many(Entities, IsQuery(request) ? Verb.Read : Verb.See, "type")(request),
         ["ListTimers"] = One(Entities, Verb.Read, "type", "id"),
         ["ActOnTimer"] = One(Entities, Verb.Operate, "type", "id"),
-        ["ListEntityTypes"] = One(Cluster, Verb.See),
+        ["ListEntityTypes"] = Narrowing(One(Cluster, Verb.See), Entities),
 
         ["StartSaga"] = One(Sagas, Verb.Start, "definition", "id"),
         ["DescribeSaga"] = One(Sagas, Verb.See, "definition", "id"),
@@ -115,7 +118,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["SignalSaga"] = One(Signals, Verb.Write, "definition", "name", "id"),
         ["ActOnSaga"] = One(Sagas, Verb.Operate, "definition", "id"),
         ["ActOnSagas"] = SomeSagas(Verb.Operate),
-        ["ListSagaDefinitions"] = One(Cluster, Verb.See),
+        ["ListSagaDefinitions"] = Narrowing(One(Cluster, Verb.See), Sagas),
         ["GetSagaDefinition"] = request => new Need(Sagas, Verb.Read, $"{request.RouteValues["definition"]}/", IsPrefix: true),
 
         // Its steps leave the cluster, or are commands to anything.
@@ -137,7 +140,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["CancelJobs"] = SomeSagas(Verb.Operate, "name"),
 
         // It has no data of any job, and shows what needs attention, like the overview.
-        ["ListJobClasses"] = One(Cluster, Verb.See),
+        ["ListJobClasses"] = Narrowing(One(Cluster, Verb.See), Sagas),
 
         ["DescribeSchedule"] = One(Schedules, Verb.See, "name"),
         ["ListSchedules"] = Many(Schedules, Verb.See),
@@ -155,7 +158,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["PurgeTag"] = One(Right.All, Verb.Purge),
 
         ["DescribeSubscription"] = One(Subscriptions, Verb.See, "name"),
-        ["ListSubscriptions"] = Many(Subscriptions, Verb.See),
+        ["ListSubscriptions"] = Narrowing(Many(Subscriptions, Verb.See), Subscriptions),
         ["ActOnSubscription"] = One(Subscriptions, Verb.Operate, "name"),
         ["PullEvents"] = One(Subscriptions, Verb.Write, "name"),
         ["AcknowledgeEvents"] = One(Subscriptions, Verb.Write, "name"),
@@ -185,6 +188,13 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     /// <summary>Returns what a request needs, or null if nobody may send it.</summary>
     internal static Need? Of(string operation, HttpRequest request) => Table.TryGetValue(operation, out var need) ? need(request) : null;
 
+    /// <summary>Returns what reading an event of one record needs.</summary>
+    internal static Need OfEvent(string kind, string key)
+    {
+        var need = OfEvents(kind, key);
+        return need with { IsPrefix = need.Names.Length == 0 };
+    }
+
     /// <summary>The need for the whole of what it is a part of: for a signal, that is its saga.</summary>
     internal Need ToWhole()
     {
@@ -204,6 +214,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     private static Func<HttpRequest, Need> One(string area, Verb verb, params string[] route) => request
         => new Need(area, verb, string.Join('/', route.Select(part => request.RouteValues[part])), IsPrefix: route.Length == 0);
 
+    private static Func<HttpRequest, Need> Narrowing(Func<HttpRequest, Need> whole, string area)
+        => request => whole(request) with { NarrowsTo = area };
+
     private static bool IsQuery(HttpRequest request) => request.Query.ContainsKey("where") || request.Query.ContainsKey("orderBy");
 
     /// <summary>A member of the group of a subscription gets its events.</summary>
@@ -221,9 +234,11 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         request.Query[parameter] is [{ Length: > 0 } definition] ? $"{definition}/{request.Query["prefix"]}" : "",
         IsPrefix: true);
 
-    private static Need Events(HttpRequest request)
+    private static Need Events(HttpRequest request) => OfEvents($"{request.Query["kind"]}", $"{request.Query["prefix"]}");
+
+    private static Need OfEvents(string kinds, string prefix)
     {
-        var kind = request.Query["kind"].ToString().Split('/', 2);
+        var kind = kinds.Split('/', 2);
         if (kind is [GrainTypes.Entity, var entity] && SecurityEntities.Contains(entity)) return new Need(Cluster, Verb.Operate, "", IsPrefix: true);
         var area = kind[0] switch
         {
@@ -240,9 +255,9 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         };
         var names = area switch
         {
-            Entities or Sagas => kind is [_, var type] ? $"{type}/{request.Query["prefix"]}" : "",
+            Entities or Sagas => kind is [_, var type] ? $"{type}/{prefix}" : "",
             Right.All => "",
-            _ => request.Query["prefix"].ToString(),
+            _ => prefix,
         };
         return new Need(area, Verb.Read, names, IsPrefix: true);
     }

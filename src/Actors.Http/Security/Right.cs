@@ -73,6 +73,14 @@ internal sealed record Right(string Area, Verb Verb, string Pattern)
     internal bool Covers(Right other) => (Area == All || other.Area != All)
         && Covers(new Need(other.Area, other.Verb, other.Pattern.TrimEnd('*'), IsPrefix: other.Pattern[^1] == '*'));
 
+    /// <summary>Whether it allows anything with at least one name of an area that has this beginning.</summary>
+    internal bool Reaches(string area, string prefix)
+    {
+        if (Area != All && Area != area) return false;
+        if (Pattern.StartsWith(prefix, StringComparison.Ordinal)) return true;
+        return Pattern[^1] == '*' && prefix.StartsWith(Pattern[..^1], StringComparison.Ordinal);
+    }
+
     public override string ToString() => $"{Area}:{WireNames.Of(Verb)}:{Pattern}";
 
     /// <summary>All verbs include 'see'. Only 'write' includes more, so operators do not read contents.</summary>

@@ -65,7 +65,11 @@ internal static class SubscriptionBodies
         DateTimeOffset CreatedAt,
         long Version,
         string? Warning,
-        DateTimeOffset? EventsKeptSince);
+        DateTimeOffset? EventsKeptSince)
+    {
+        /// <summary>Only in the answer to 'retry': the number of failed events that are tried again.</summary>
+        public int? Retried { get; init; }
+    }
 
     /// <summary>Selects events.</summary>
     /// <param name="Kind">A kind of record such as 'entity/stock', or a group such as 'entity'. Missing: all.</param>
@@ -198,5 +202,12 @@ internal static class SubscriptionBodies
     /// <param name="RetryAt">When it is tried again. Missing: never; it is a dead letter.</param>
     /// <param name="Waiting">The number of later events of the same key that wait behind it.</param>
     internal sealed record FailedEventBody(
-        Guid Id, string Kind, string Key, string Type, DateTimeOffset At, string Error, int Attempts, DateTimeOffset? RetryAt, long Waiting);
+        Guid Id, string Kind, string Key, string Type, DateTimeOffset At, string Error, int Attempts, DateTimeOffset? RetryAt, long Waiting)
+    {
+        /// <summary>
+        /// The event's data, with '***' instead of secrets. Only when one subscription is read, with the right to read the event. Left out
+        /// if the event is no longer kept, or earlier ones have 4 MB.
+        /// </summary>
+        public JsonElement? Data { get; init; }
+    }
 }

@@ -28,7 +28,8 @@ internal static class SubscriptionEndpoints
             .WithSummary("Pauses or resumes a subscription, moves it ('seek'), or decides about failed events ('retry', 'skip').")
             .Produces<SubscriptionBody>(StatusCodes.Status202Accepted)
             .ProducesProblems(
-                ActorsErrorCode.NotFound, SubscriptionStopped, RequestIdReused, PreconditionFailed, InvalidCursor, CursorExpired);
+                ActorsErrorCode.NotFound, SubscriptionStopped, SubscriptionConflict, RequestIdReused, PreconditionFailed, InvalidCursor,
+                CursorExpired);
         subscriptions.MapPost("/{name}/pull", PullAsync).WithName("PullEvents")
             .WithSummary("Returns events to handle and acknowledge. 'Prefer: wait=N' waits for the first one.")
             .ProducesProblems(ActorsErrorCode.NotFound, SubscriptionConflict);
@@ -43,7 +44,7 @@ internal static class SubscriptionEndpoints
     private static async ValueTask<object?> HideDetails(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         var reply = await next(context).ConfigureAwait(false);
-        if (Caller.Can(context.HttpContext, Verb.Read)) return reply;
+        var caller = Caller.Of(context.HttpContext);
         return reply switch
         {
             Versioned<SubscriptionBody> found => found.With(Hide),
@@ -51,7 +52,7 @@ internal static class SubscriptionEndpoints
             _ => reply,
         };
 
-        static SubscriptionBody Hide(SubscriptionBody body) => HideDestination(body) with
+        SubscriptionBody Hide(SubscriptionBody body) => caller.Can(NeedOf(Verb.Read, body.Name)) ? body : HideDestination(body) with
         {
             Failed = [.. body.Failed.Select(failed => failed with { Error = FailedEvent.Summarize(failed.Error) })],
         };
@@ -66,15 +67,36 @@ internal static class SubscriptionEndpoints
         };
     }
 
-    private static async Task<Ok<ListBody<SubscriptionBody>>> ListAsync(ActorsClient actors, string? prefix, Page page, CancellationToken cancellationToken)
+    private static Need NeedOf(Verb verb, string name) => new(Need.Subscriptions, verb, name, IsPrefix: false);
+
+    /// <summary>A cursor has the name of its page's last item. So the list only stops at an item that the caller may see.</summary>
+    private static async Task<Ok<ListBody<SubscriptionBody>>> ListAsync(HttpContext http, ActorsClient actors, string? prefix, Page page)
     {
-        var request = new ListSubscriptions { Prefix = prefix ?? "", Limit = page.Limit, Cursor = page.Cursor };
-        var found = await actors.Subscriptions.ListAsync(request, cancellationToken).ConfigureAwait(false);
-        return TypedResults.Ok(new ListBody<SubscriptionBody>([.. found.Items.Select(one => Of(one))], found.NextCursor));
+        var caller = Caller.Of(http);
+        var cursor = page.Cursor;
+        List<SubscriptionBody> shown = [];
+        while (true)
+        {
+            var request = new ListSubscriptions { Prefix = prefix ?? "", Limit = page.Limit - shown.Count, Cursor = cursor };
+            var found = await actors.Subscriptions.ListAsync(request, http.RequestAborted).ConfigureAwait(false);
+            var visible = found.Items.RemoveAll(subscription => !caller.Can(NeedOf(Verb.See, subscription.Name)));
+            shown.AddRange(visible.Select(subscription => Of(subscription)));
+            cursor = found.NextCursor;
+            var hasHiddenNone = !visible.IsEmpty && visible.Length == found.Items.Length;
+            if (cursor is null || hasHiddenNone) return TypedResults.Ok(new ListBody<SubscriptionBody>([.. shown], cursor));
+        }
     }
 
-    private static async Task<Versioned<SubscriptionBody>> DescribeAsync(ActorsClient actors, string name, CancellationToken cancellationToken)
-        => Answer(await ReadAsync(actors, name, cancellationToken).ConfigureAwait(false));
+    private static async Task<Versioned<SubscriptionBody>> DescribeAsync(HttpContext http, ActorsClient actors, string name)
+    {
+        var subscription = await ReadAsync(actors, name, http.RequestAborted).ConfigureAwait(false);
+        var readable = subscription.Failed.Where(failed => Caller.Of(http).Can(Need.OfEvent(failed.Kind, failed.Key)));
+        var data = await FailedEventData.ReadAsync(actors, readable, http.RequestAborted).ConfigureAwait(false);
+        return Answer(subscription).With(body => body with
+        {
+            Failed = [.. body.Failed.Select(failed => failed with { Data = data.GetValueOrDefault(failed.Id) })],
+        });
+    }
 
     private static async Task<Versioned<SubscriptionBody>> PutAsync(
         HttpContext http, ActorsClient actors, string name, IfMatch match, Body<PutSubscriptionBody> body)
@@ -113,7 +135,8 @@ internal static class SubscriptionEndpoints
             RequestId = key.Value,
             IfVersion = match.Tags is null ? null : await match.Tags.ForWriteAsync(VersionAsync).ConfigureAwait(false),
         };
-        return Answer(await actors.Subscriptions.ActAsync(name, command, cancellationToken).ConfigureAwait(false), StatusCodes.Status202Accepted);
+        var done = await actors.Subscriptions.ExecuteAsync(name, command, cancellationToken).ConfigureAwait(false);
+        return Answer(done.Subscription, StatusCodes.Status202Accepted).With(answer => answer with { Retried = done.Retried });
 
         async Task<long?> VersionAsync() => (await ReadAsync(actors, name, cancellationToken).ConfigureAwait(false)).Version;
     }

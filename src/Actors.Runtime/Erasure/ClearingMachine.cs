@@ -16,8 +16,9 @@ internal static class ClearingMachine
     // No input has this hash, so that every build refuses a repeated start.
     private const string PurgedInput = "purged";
 
-    internal static Refusal SagaPurged { get; } = new(
-        ActorsErrorCode.Purged, "A saga with this id has run, and was purged. It does not start again. Use a new id for a new saga.");
+    internal static Refusal RefusePurged(SagaState saga) => new(
+        ActorsErrorCode.Purged,
+        $"A {saga.Noun} with this id has run, and was purged. It does not start again. Use a new id for a new {saga.Noun}.");
 
     internal static bool IsPurged(SagaState? saga) => saga?.InputHash == PurgedInput;
 

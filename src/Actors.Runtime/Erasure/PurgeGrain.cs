@@ -74,6 +74,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             Reason = request.Reason,
             IsFiltered = request.Target is null,
             Remaining = request.Sagas,
+            EndedBy = request.EndedBy,
             TagMark = (request.Tag ?? request.Sagas?.Tag) is { } tag ? ReceiptMarks.OfTag(tag) : null,
             Tagged = request.Tag is null ? null : new TagProgress(request.Tag, TagStage.Schedules),
             Batch = request.Target is { } target ? [target] : [],
@@ -133,7 +134,8 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
         // After the list, because a saga that has ended begins no method.
         var calling = state.Tagged is { } tagged ? await WorkOf(tagged).FindCallingAsync(SiloEnding) : [];
-        var ended = page.Items.Where(saga => saga.IsFinal).Select(TargetOf).Except(calling).ToList();
+        var ended = page.Items.Where(saga => saga.IsFinal && !PurgeRules.HasEndedAfter(saga, state.EndedBy))
+            .Select(TargetOf).Except(calling).ToList();
         var next = state with
         {
             Remaining = page.NextCursor is { } cursor ? state.Remaining! with { Cursor = cursor } : null,
@@ -150,13 +152,15 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         // Any caller can give its saga the tag.
         var own = page.Items.Where(
             saga => saga.Parent is { } parent && SagaFamily.ChildTagOf(parent.Definition, parent.Id) == children.Tag);
+        var byLateEnd = own.ToLookup(saga => PurgeRules.HasEndedAfter(saga, state.EndedBy));
         var calling = state.Tagged is { } tagged ? await WorkOf(tagged).FindCallingAsync(SiloEnding) : [];
         var rest = state.Children!.Value.Remove(children);
         if (page.NextCursor is { } cursor) rest = rest.Add(children with { Cursor = cursor });
         var next = state with
         {
             Children = rest.IsEmpty ? null : rest,
-            Batch = [.. own.Select(TargetOf).Except(calling)],
+            Batch = [.. byLateEnd[false].Select(TargetOf).Except(calling)],
+            Result = state.Result with { Unfinished = state.Result.Unfinished + byLateEnd[true].Count() },
         };
         await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
     }

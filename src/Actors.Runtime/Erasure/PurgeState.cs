@@ -36,6 +36,10 @@ internal sealed record PurgeState
     /// </summary>
     public ListSagas? Remaining { get; init; }
 
+    /// <inheritdoc cref="PurgeRequest.EndedBy"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? EndedBy { get; init; }
+
     /// <summary>The hash of the filter's tag, by which the <see cref="SagaTraces"/> are found; null if it has none.</summary>
     public string? TagMark { get; init; }
 

@@ -78,6 +78,9 @@ internal static class JobStates
         return [JobIndex.Tag, JobIndex.TagOf(StatusOf(saga)), .. QueueEntries.Of(saga.Definition, job.Place)];
     }
 
+    /// <summary>Whether the time of a job in the queue has come; null if it is not in the queue.</summary>
+    public static bool? IsDue(SagaState saga, DateTimeOffset now) => saga.Job?.Place is { } place ? place.At <= now : null;
+
     /// <summary>Whether it is a job that waits in the queue or in the line of its lock, and owes nobody a call.</summary>
     public static bool IsWaiting(SagaState? saga)
     {

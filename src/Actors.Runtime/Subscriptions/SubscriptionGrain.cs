@@ -126,7 +126,12 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
             $"{state.CreatedAt.UtcTicks}/{RequestIdentity.HashOf(command.RequestId, body: null)}",
             RequestIdentity.HashOf($"{command.Verb}", body),
             ActionRetention,
-            Write: _ => "{}",
-            Read: _ => new SubscriptionReply.Done(Describe(state)));
+            Write: reply => StateJson.Write(new ActionReceipt((reply as SubscriptionReply.Done)?.Retried)),
+            Read: receipt => new SubscriptionReply.Done(Describe(state))
+            {
+                Retried = StateJson.Read<ActionReceipt>(receipt.Reply).Retried,
+            });
     }
+
+    private sealed record ActionReceipt(int? Retried = null);
 }

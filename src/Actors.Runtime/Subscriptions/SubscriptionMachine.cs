@@ -111,6 +111,8 @@ internal static class SubscriptionMachine
         }
 
         if (command.IfVersion is { } version && version != state.Revision) return Refuse(OtherVersion(version, state.Revision));
+        var isRetry = command.Verb == SubscriptionVerb.Retry;
+        if (isRetry && state.Status != SubscriptionStatus.Active) return Refuse(NotDelivering(state));
         var next = command.Verb switch
         {
             SubscriptionVerb.Pause => state with { Status = SubscriptionStatus.Paused, Reason = command.Reason },
@@ -122,8 +124,8 @@ internal static class SubscriptionMachine
         };
         if (next is null) return Refuse(Impossible(command));
         next = next with { Revision = image.VersionAfter() };
-        return Decide.Write<SubscriptionState, SubscriptionReply>(
-            next, new SubscriptionReply.Done(describe(next)), [SubscriptionEvents.Of(command)]);
+        var done = new SubscriptionReply.Done(describe(next)) { Retried = isRetry ? CountChosen(state, command) : null };
+        return Decide.Write<SubscriptionState, SubscriptionReply>(next, done, [SubscriptionEvents.Of(command)]);
     }
 
     /// <summary>Forgets the subscription.</summary>
@@ -206,12 +208,10 @@ internal static class SubscriptionMachine
     /// <summary>Retries failed events now, or skips one. Returns null if the event has not failed.</summary>
     private static SubscriptionState? Release(SubscriptionState state, ActOnSubscription command, Moment now)
     {
-        if (command.EventId is not null && !state.Lanes.Any(lane => lane.Failed.Any(IsChosen))) return null;
+        if (command.EventId is not null && CountChosen(state, command) == 0) return null;
         return state with { Lanes = [.. state.Lanes.Select(lane => lane with { Failed = [.. lane.Failed.Select(Change)] })] };
 
-        bool IsChosen(FailedEvent backlog) => backlog.HasFailed && (command.EventId is null || command.EventId == backlog.Id);
-
-        FailedEvent Change(FailedEvent one) => !IsChosen(one) ? one : one with
+        FailedEvent Change(FailedEvent one) => !IsChosen(one, command) ? one : one with
         {
             RetryAt = now.Utc,
             Attempts = 0,
@@ -219,6 +219,20 @@ internal static class SubscriptionMachine
             Revision = one.Revision + 1,
         };
     }
+
+    private static bool IsChosen(FailedEvent backlog, ActOnSubscription command)
+        => backlog.HasFailed && (command.EventId is null || command.EventId == backlog.Id);
+
+    private static int CountChosen(SubscriptionState state, ActOnSubscription command)
+        => state.Lanes.Sum(lane => lane.Failed.Count(backlog => IsChosen(backlog, command)));
+
+    private static Refusal NotDelivering(SubscriptionState state) => state.Status == SubscriptionStatus.Stopped
+        ? Stopped()
+        : new Refusal(ActorsErrorCode.SubscriptionConflict, "The subscription is paused, so nothing was retried. Resume it first.");
+
+    private static Refusal Stopped() => new(
+        ActorsErrorCode.SubscriptionStopped,
+        "The subscription has stopped because events were deleted. Use 'seek' to \"\" to continue at the oldest event that is kept.");
 
     private static Decision<SubscriptionState, SubscriptionReply> Refuse(Refusal refusal)
         => Decide.Keep<SubscriptionState, SubscriptionReply>(new SubscriptionReply.Refused(refusal));
@@ -245,8 +259,6 @@ internal static class SubscriptionMachine
         $"The store was restored from a backup. That has ended term {command.Term} of lane {command.Lane}. Stop its work, and join again.");
 
     private static Refusal Impossible(ActOnSubscription command) => command.Verb == SubscriptionVerb.Resume
-        ? new Refusal(
-            ActorsErrorCode.SubscriptionStopped,
-            "The subscription has stopped because events were deleted. Use 'seek' to \"\" to continue at the oldest event that is kept.")
+        ? Stopped()
         : new Refusal(ActorsErrorCode.NotFound, $"Event {command.EventId} is not among the failed events. Read the subscription and choose one of 'failed'.");
 }

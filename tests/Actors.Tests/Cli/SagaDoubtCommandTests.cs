@@ -50,6 +50,8 @@ public sealed class SagaDoubtCommandTests
         await using var server = await Receiver.StartAsync();
         server.Answer = (request, http) => (request.Path, $"{http.Request.Query["cursor"]}") switch
         {
+            ("/v1/sagas/count", _) => ServiceSaga.ReplyAsync(http, 200, "{'count':2,'asOf':'17'}"),
+            ("/v1/sagas", _) when http.Request.Query["asOf"] != "17" => Receiver.StatusAsync(http, StatusCodes.Status400BadRequest),
             ("/v1/sagas", "") => ServiceSaga.ReplyAsync(http, 200, $"{{'items':[{Saga("lost")}],'nextCursor':'2'}}"),
             ("/v1/sagas", "2") => ServiceSaga.ReplyAsync(http, 200, "{'items':[],'nextCursor':'3'}"),
             ("/v1/sagas", _) => ServiceSaga.ReplyAsync(http, 200, $"{{'items':[{Saga("changed")}]}}"),

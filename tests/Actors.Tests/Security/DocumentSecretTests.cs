@@ -29,12 +29,27 @@ public sealed class DocumentSecretTests
     }
 
     [Theory]
-    [InlineData("{'card':{#:'42'}}", "{'card':'***'}")]
+    [InlineData("{'card':{#:'42'}}", "{'note':'***'}")]
+    [InlineData("[{#:'1'},{#:'2'}]", "['***']")]
+    [InlineData("[{'n':'a','pin':{#:1}},{'n':'b','pin':{#:2}}]", "[{'n':'b','pin':'***'},{'n':'a','pin':'***'}]")]
+    [InlineData("[{'n':'a','pin':{#:1}},{'n':'b','pin':{#:2}}]", "[{'n':'b','pin':'***'}]")]
     [InlineData("[1,{#:'42'}]", "['***']")]
     public void What_is_shown_for_a_secret_does_not_overwrite_it(string stored, string written)
     {
         Assert.Equal("invalid-document", DocumentOf(stored).Handle(new Document.Put(Json(written))).Refusal?.Code);
         Assert.Equal("invalid-document", DocumentOf(stored).Handle(new Document.Patch(Json(written))).Refusal?.Code);
+    }
+
+    [Theory]
+    [InlineData("{'card':{#:'42'},'x':1}", "{'x':2,'card':'***'}", "{'x':2,'card':{#:'42'}}")]
+    [InlineData("{'card':{#:{'pin':7}}}", "{'card':'***'}", "{'card':{#:{'pin':7}}}")]
+    [InlineData("[{#:'1'},{#:'2'}]", "['3','***']", "[{#:'3'},{#:'2'}]")]
+    [InlineData("[{'n':'a','pin':{#:1}}]", "[{'n':'b','pin':'***'}]", "[{'n':'b','pin':{#:1}}]")]
+    [InlineData("[{'n':'a','pin':{#:1}}]", "[{'n':'a','pin':'***'},{'n':'b'}]", "[{'n':'a','pin':{#:1}},{'n':'b'}]")]
+    public void A_secret_that_was_not_edited_is_kept(string stored, string written, string expected)
+    {
+        var state = (DocumentState)DocumentOf(stored).Handle(new Document.Put(Json(written))).State!;
+        Assert.Equal(Json(expected).GetRawText(), state.Value.GetRawText());
     }
 
     [Fact]

@@ -77,7 +77,7 @@ internal static class MergePatch
         return merged;
     }
 
-    private static bool IsMerged(JsonElement patch) => patch.ValueKind == JsonValueKind.Object && !DocumentSecrets.IsSecret(patch);
+    private static bool IsMerged(JsonElement patch) => patch.ValueKind == JsonValueKind.Object && !SecretJson.IsMark(patch);
 
     private static bool IsMerged(JsonNode? target)
         => target is JsonObject members && !(members.Count == 1 && members.ContainsKey(SecretJson.Member));

@@ -7,17 +7,19 @@ namespace Actors.Entities.Documents;
 /// <summary>A document has no type that says what is secret, so its stored value says it for the next one.</summary>
 internal static class DocumentSecrets
 {
-    internal static HandlerRefusal WrittenBack { get; } = DocumentRules.Invalid(
-        $"'{SecretJson.Hidden}' stands for a secret that is not shown. Send the secret itself, or patch only the other members.");
+    internal static HandlerRefusal WrittenBack { get; } = DocumentRules.Invalid(KeptSecrets.Explain("one in this document"));
 
-    internal static bool IsSecret(JsonElement value)
-        => value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1 && value.TryGetProperty(SecretJson.Member, out _);
-
-    /// <summary>Marks each string or number that replaces a secret. Returns null if the caller has written back a hidden secret.</summary>
+    /// <summary>
+    /// Keeps each secret that is still hidden, and marks each string or number that replaces one. Returns null if the caller has moved a
+    /// hidden secret.
+    /// </summary>
     internal static JsonElement? Protect(JsonElement stored, JsonElement next)
     {
         if (stored.ValueKind == JsonValueKind.Undefined) return next;
         if (JsonMarshal.GetRawUtf8Value(stored).IndexOf("$actors-secret"u8) < 0) return next;
+
+        // TryWrite refuses what is unmatched, but allows a "***" that was no secret to move within its list.
+        next = KeptSecrets.Restore(stored, next, out _);
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
         {
@@ -33,7 +35,7 @@ internal static class DocumentSecrets
         if (next.ValueKind == JsonValueKind.Array) return TryWriteArray(writer, stored, next);
 
         // Not only in the place of a secret: the caller may have moved it.
-        if (IsHidden(next) && (stored.HasSecret || !stored.Shows(next))) return false;
+        if (SecretJson.IsHidden(next) && (stored.HasSecret || !stored.Shows(next))) return false;
         if (stored.HasSecret && !stored.Shows(next) && next.ValueKind is JsonValueKind.String or JsonValueKind.Number)
         {
             writer.WriteStartObject();
@@ -73,6 +75,4 @@ internal static class DocumentSecrets
         writer.WriteEndArray();
         return true;
     }
-
-    private static bool IsHidden(JsonElement value) => value.ValueKind == JsonValueKind.String && value.ValueEquals(SecretJson.Hidden);
 }

@@ -34,7 +34,7 @@ internal sealed class SecretPlace
                 foreach (var item in value.EnumerateArray()) Add(item);
                 break;
             case JsonValueKind.Object:
-                HasSecret |= DocumentSecrets.IsSecret(value);
+                HasSecret |= SecretJson.IsMark(value);
                 foreach (var member in value.EnumerateObject()) AddMember(member);
                 break;
             default:

@@ -60,7 +60,8 @@ internal sealed class SagaCommitter(
         SagaDecision DecideOn(RecordImage<SagaState> image, Moment now)
         {
             before = image.State;
-            return Decide(image, now, decide);
+            var decision = Decide(image, now, decide);
+            return decision.Writes ? SagaFacets.NoteStatus(before, decision, now) : decision;
         }
     }
 

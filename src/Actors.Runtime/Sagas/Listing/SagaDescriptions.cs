@@ -46,6 +46,8 @@ internal static class SagaDescriptions
         Parent = state.Parent?.Saga,
         Context = state.Metadata?.Context,
         DueAt = state.DueAt,
+        RunEarlyAt = state.Job is null ? null : state.History.FirstOrDefault(entry => entry.Op == "retry" && entry.At < state.DueAt)?.At,
+        Cancellation = state.Job is null ? null : state.History.FirstOrDefault(entry => entry.Op is "cancel" or "terminate"),
         JobStatus = state.Job is null ? null : JobStates.StatusOf(state),
         Progress = state.Job?.Progress,
         JobRevision = state.Job?.Revision,

@@ -21,7 +21,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         + "Add a definition, status, prefix or tag, or list the sagas page by page.");
 
     private static readonly Refusal TooManyJobsToCheck = Invalid(
-        $"A tag, a code or the tenant would have to be checked on more than {ScannedMax} jobs. "
+        $"A tag, a code, 'due' or the tenant would have to be checked on more than {ScannedMax} jobs. "
         + "Add a name, a prefix or a status, or list them page by page.");
 
     public async Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
@@ -68,8 +68,18 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
         => new(await catalog.ListAsync(cancellationToken));
 
+    public Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken)
+        => store.AskAsync(one => one.ReadClockAsync(cancellationToken));
+
     private async Task<SagaSearch> SearchAsync(ListSagas request, CancellationToken cancellationToken)
-        => new(store, request, cancellationToken) { OnlyKinds = await FindKindsAsync(request, cancellationToken) };
+    {
+        if (request is { IsDue: not null, DueBy: null })
+        {
+            request = request with { DueBy = request.AsOf ?? await ReadClockAsync(cancellationToken) };
+        }
+
+        return new SagaSearch(store, request, cancellationToken) { OnlyKinds = await FindKindsAsync(request, cancellationToken) };
+    }
 
     /// <summary>Returns the kinds that a request for only jobs or only sagas must read. Null: all that it allows.</summary>
     private async Task<List<string>?> FindKindsAsync(ListSagas request, CancellationToken cancellationToken)
@@ -89,7 +99,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     {
         Dictionary<JobStatus, long> counts = [];
         var statuses = request.JobStatus is { } only ? [only] : JobIndex.Statuses;
-        var isPlain = request is { Tag: null, Code: null };
+        var isPlain = request is { Tag: null, Code: null, IsDue: null, AsOf: null };
         if (isPlain && Tenants.Current is null)
         {
             foreach (var status in statuses) counts[status] = await JobIndex.CountAsync(store, search.Query, status, cancellationToken);

@@ -45,7 +45,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
 
     /// <summary>Whether there are conditions besides <see cref="Query"/> and <see cref="Statuses"/>.</summary>
     internal bool FiltersRows
-        => request is not { IsRetrying: false, Code: null, StartedFrom: null, StartedBefore: null }
+        => request is not { IsRetrying: false, Code: null, StartedFrom: null, StartedBefore: null, AsOf: null }
             || (_tenant is not null && Tag != TenantTag)
             || (request.Step is not null && (request.Tag is not null || !IsTaggedByStep));
 
@@ -84,6 +84,8 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, Cancell
         if (!Tenants.Lists(_tenant, state.Context.Tenant, state.Tags)) return null;
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
+        if (request.IsDue is { } isDue && JobStates.IsDue(state, request.DueBy!.Value) != isDue) return null;
+        if (request.AsOf is { } asOf && !EarlierMatches.IsKnown(request, state, row.UpdatedAt, asOf)) return null;
         return (request.Step is null || state.Step == request.Step) && (!request.IsRetrying || state.IsRetrying()) ? state : null;
     }
 

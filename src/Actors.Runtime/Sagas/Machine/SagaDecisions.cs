@@ -104,7 +104,8 @@ internal static class SagaDecisions
     public static Refusal Conflict(SagaState saga, string rule)
     {
         var status = WireNames.Of(saga.Status);
-        return new Refusal(ActorsErrorCode.SagaActionConflict, $"The saga is {status}. {rule}").With("sagaStatus", status);
+        var shown = saga.Job is null ? status : WireNames.Of(JobStates.StatusOf(saga));
+        return new Refusal(ActorsErrorCode.SagaActionConflict, $"The {saga.Noun} is {shown}. {rule}").With("sagaStatus", status);
     }
 
     public static Refusal PlanMissing(SagaState saga)

@@ -18,6 +18,16 @@ internal static class SagaFacets
         return new Facets(WireNames.Of(saga.Status), [.. tags, .. JobStates.TagsOf(saga)]);
     }
 
+    /// <summary>Notes the time if a write changes the status by which the saga or its job is listed.</summary>
+    public static SagaDecision NoteStatus(SagaState? before, SagaDecision decision, Moment now)
+    {
+        if (before is null || decision.Next is not { } next) return decision;
+        if (next.IsFinal()) return next.StatusSince is null ? decision : decision.WithSaga(next with { StatusSince = null });
+
+        var hasSameStatus = next.Job is null ? before.Status == next.Status : JobStates.StatusOf(before) == JobStates.StatusOf(next);
+        return hasSameStatus ? decision : decision.WithSaga(next with { StatusSince = now.Latest });
+    }
+
     /// <summary>A saga's start as the index has it.</summary>
     public static long SortKeyOf(DateTimeOffset startedAt) => Math.Max(startedAt.UtcTicks, StartQuery.Unknown + 1);
 

@@ -239,7 +239,7 @@ internal static class SagaMachine
     /// <summary>Another context is reported, and not refused, because it can be another user who repeats the same request.</summary>
     private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash, ActorsContext caller)
     {
-        if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.SagaPurged);
+        if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.RefusePurged(existing));
         var found = CompareInput(image, existing, inputHash);
         return found with { Reply = found.Reply with { HasOtherContext = !existing.Context.Equals(caller) } };
     }

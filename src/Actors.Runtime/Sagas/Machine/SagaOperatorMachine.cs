@@ -60,7 +60,7 @@ internal static class SagaOperatorMachine
     {
         if (request.IfVersion is not { } expected || expected == saga.Version) return null;
 
-        var detail = $"The saga has version {saga.Version}, but the request expects version {expected}. Read it and decide again.";
+        var detail = $"The {saga.Noun} has version {saga.Version}, but the request expects version {expected}. Read it and decide again.";
         return new Refusal(ActorsErrorCode.PreconditionFailed, detail).With("version", $"{saga.Version}");
     }
 
@@ -123,7 +123,7 @@ internal static class SagaOperatorMachine
             SagaVerb.Resume when phase != SagaPhase.Paused => Conflict("Only a paused saga can be resumed."),
             SagaVerb.Retry when plan is not null && JobStates.CanRunNow(saga) => null,
             SagaVerb.Retry when request.NotExecuted is null && phase is not (SagaPhase.Stuck or SagaPhase.Delayed)
-                => Conflict("Only a saga that is stuck, or waits for its next attempt, can be retried."),
+                => Conflict($"Only a {saga.Noun} that is stuck, or waits for its next attempt, can be retried."),
 
             SagaVerb.Cancel when saga.Rules.HasNothingToUndo => null,
             SagaVerb.Cancel when phase == SagaPhase.Ended
@@ -178,7 +178,7 @@ internal static class SagaOperatorMachine
         {
             Step = null,
             RetryAt = null,
-            LastError = new SagaError(saga.Step, SagaErrorCodes.Terminated, reason ?? "The saga was terminated by an operator."),
+            LastError = new SagaError(saga.Step, SagaErrorCodes.Terminated, reason ?? $"The {saga.Noun} was terminated by an operator."),
         };
         return context.End(terminated, SagaStatus.Terminated);
     }

@@ -113,6 +113,9 @@ internal sealed record SagaRow
 
     public required DateTimeOffset UpdatedAt { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? StatusSince { get; init; }
+
     public long Version { get; init; }
 
     /// <summary>Where 0.5.0 and earlier store the trace. It is only read.</summary>
@@ -182,6 +185,7 @@ internal sealed record SagaRow
             LastAction = saga.LastAction,
             StartedAt = saga.StartedAt,
             UpdatedAt = saga.UpdatedAt,
+            StatusSince = saga.StatusSince,
             Version = saga.Version,
             Metadata = saga.Metadata,
             DueAt = saga.DueAt,
@@ -264,6 +268,7 @@ internal sealed record SagaRow
             LastAction = LastAction,
             StartedAt = StartedAt,
             UpdatedAt = UpdatedAt,
+            StatusSince = StatusSince,
             Version = Version,
             Metadata = Metadata ?? Metadata.Of(Trace, context: null),
             DueAt = DueAt,

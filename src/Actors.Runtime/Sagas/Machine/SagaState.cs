@@ -186,6 +186,9 @@ internal sealed record SagaState
 
     public required DateTimeOffset UpdatedAt { get; init; }
 
+    /// <summary>When the saga or its job got its status. Null if it has had that since its start, or has ended.</summary>
+    public DateTimeOffset? StatusSince { get; init; }
+
     /// <summary>
     /// The version of the last step, change of direction or operator action, which callers see and compare. The row's own version also
     /// rises with take-overs, waiting and retries.

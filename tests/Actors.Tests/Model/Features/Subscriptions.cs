@@ -88,7 +88,11 @@ internal sealed class Subscriptions : Feature, IWebhookSender
     internal Task Pause(ModelAccount account, int choice) => ActAsync(NameOf(choice), SubscriptionVerb.Pause);
 
     [Step]
-    internal Task Retry(ModelAccount account, int choice) => ActAsync(NameOf(choice), SubscriptionVerb.Retry);
+    internal async Task Retry(ModelAccount account, int choice)
+    {
+        var subscription = await Client.Subscriptions.DescribeAsync(NameOf(choice));
+        if (subscription?.Status == SubscriptionStatus.Active) await ActAsync(subscription.Name, SubscriptionVerb.Retry);
+    }
 
     internal override async Task<bool> RepairAsync()
     {

@@ -137,7 +137,8 @@ public sealed class SagaEndpointTests(SagaHost host) : IClassFixture<SagaHost>
         Assert.Equal(["page-0", "page-1", "page-2", "page-3", "page-4"], ids);
         var count = await GetAsync("/v1/sagas/count?tag=paged");
         Assert.Equal((5, 5, 0), (Number(count), Number(count.GetProperty("byStatus"), "compensated"), Number(count.GetProperty("byStatus"), "running")));
-        Assert.Equal("""{"count":5,"byStatus":{"compensated":5}}""", (await GetAsync("/v1/sagas/count?tag=paged&status=compensated")).GetRawText());
+        var compensated = (await GetAsync("/v1/sagas/count?tag=paged&status=compensated")).GetRawText();
+        Assert.StartsWith("""{"count":5,"byStatus":{"compensated":5},"asOf":""", compensated, StringComparison.Ordinal);
         Assert.Equal(5, Number(await GetAsync("/v1/sagas/count?status=completed,compensated&prefix=page-")));
         Assert.Equal(0, Number(await GetAsync("/v1/sagas/count?tag=paged&step=charge")));
     }

@@ -65,7 +65,8 @@ internal sealed partial class Transcript
         return _claims[id];
     }
 
-    [GeneratedRegex(""","(version|callerNonce)":\d+|,"itemsInDoubt":\[\]""")]
+    // Only lists read "statusSince", and the recorded release does not write it.
+    [GeneratedRegex(""","(version|callerNonce)":\d+|,"itemsInDoubt":\[\]|,"statusSince":"[^"]*\x22""")]
     private static partial Regex Incidental();
 
     // Earlier releases end no request with a list of its unused members.

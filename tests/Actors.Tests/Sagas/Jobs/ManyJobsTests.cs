@@ -97,7 +97,7 @@ public sealed class ManyJobsTests(JobDesk desk) : IClassFixture<JobDesk>
             actors job list --prefix c-
             """);
 
-        Assert.Matches(@"(?s)no status: 2.*no filter: 2.*match: 2\. None was cancelled.*Cancelled: 2\. Not.*Cancelled: 1\. Not", output);
+        Assert.Matches(@"(?s)no status: 2.*no filter: 2.*match: 2\. None was cancelled.*Cancelled: 2\. Not.*Asked to stop: 1\.", output);
         await Eventually.HoldsAsync(async () => await StatusesAsync("c-1", "c-2", "c-3") == "cancelled cancelled cancelled");
     }
 

@@ -21,7 +21,8 @@ public sealed class SagaRowTests
         "callSince":"2027-01-01T00:00:03+00:00","waitTime":"00:00:04","inProgressSince":{"a":"2027-01-01T00:00:05+00:00"},
         "cause":{"step":"a","code":"b","detail":"c"},"lastError":{"step":"d","code":"e","detail":"f"},"driver":"silo","takeOvers":3,
         "retryAt":"2027-01-01T00:00:06+00:00","deadlineAt":"2027-01-01T00:00:07+00:00","lastAction":"x",
-        "startedAt":"2027-01-01T00:00:08+00:00","updatedAt":"2027-01-01T00:00:09+00:00","version":10,
+        "startedAt":"2027-01-01T00:00:08+00:00","updatedAt":"2027-01-01T00:00:09+00:00",
+        "statusSince":"2027-01-01T00:00:12+00:00","version":10,
         "metadata":{"trace":"t","context":{"Tenant":"acme"}},"dueAt":"2027-01-01T00:00:11+00:00",
         "job":{"revision":9,"progress":{"percent":5,"message":"m"},"cancellation":{"step":"g","code":"h","detail":"i"}},"tags":["vip"],
         "history":[{"at":"2027-01-01T00:00:10+00:00","op":"start","outcome":"accepted","attempt":0}]}
