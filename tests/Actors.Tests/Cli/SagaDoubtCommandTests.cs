@@ -73,7 +73,7 @@ public sealed class SagaDoubtCommandTests
         Assert.Equal([2, 1], Posts().CountBy(request => request.Headers["Idempotency-Key"]).Select(key => key.Value));
         Assert.All(Posts(), request => Assert.Equal("\"7\"", request.Headers["If-Match"]));
 
-        List<Received> Posts() => [.. server.Requests.Where(request => request.Path != "/v1/sagas")];
+        List<Received> Posts() => [.. server.Requests.Where(request => request.Path is not ("/v1/sagas" or "/v1/sagas/count"))];
 
         static string Saga(string id) => $"{{'definition':'d','id':'{id}','version':7}}";
     }
