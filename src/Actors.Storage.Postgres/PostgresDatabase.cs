@@ -69,6 +69,8 @@ internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedD
 
     IDatabaseEraser IStoreDriver.Eraser => new PostgresEraser(_lists);
 
+    IEventSearch IStoreDriver.Events => new PostgresEventSearch(_lists, _metadata);
+
     IStoreMember IStoreDriver.Member => _member;
 
     IEntryIndex IStoreDriver.Entries => field ??= new PostgresEntryIndex(_member.Reads, _lists, _indexes, _options);
@@ -128,7 +130,8 @@ internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedD
     public Task<FeedPage> ReadFeedAsync(FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
         => _feed.ReadAsync(after, filter, limit, cancellationToken);
 
-    public Task<FeedPosition> FeedEndAsync(CancellationToken cancellationToken) => _feed.StartAsync(default, cancellationToken);
+    public Task<FeedPosition> FeedEndAsync(CancellationToken cancellationToken)
+        => _feed.StartAsync(new FeedStart(DateTimeOffset.MaxValue), cancellationToken);
 
     public Task<FeedPosition> FeedStartAsync(FeedStart start, CancellationToken cancellationToken) => _feed.StartAsync(start, cancellationToken);
 

@@ -7,6 +7,9 @@ namespace Actors.Storage.Postgres;
 /// <summary>Reads events in commit order. See <see cref="FeedOrder"/>.</summary>
 internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, MetadataColumn metadata, TimeSpan halfSentAge)
 {
+    /// <summary>What <see cref="Event(NpgsqlDataReader)"/> reads. The metadata must follow.</summary>
+    internal const string EventColumns = "txid, position, id, kind, key, version, type, data, at, by";
+
     private const int PurgeChunk = 1000;
     private const string Floor = "select value from actors.meta where key = 'feed_floor'";
 
@@ -23,9 +26,9 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Meta
             FeedOrder.Settle(),
             Sql.Command(
                 $"""
-                select txid, position, id, kind, key, version, type, data, at, by, through >= {FeedPage.DataLengthMax} as is_cut, metadata
+                select {EventColumns}, metadata, through >= {FeedPage.DataLengthMax} as is_cut
                 from (
-                    select txid, position, id, kind, key, version, type, data, at, by, {ofRow} as metadata, {bytes} as bytes,
+                    select {EventColumns}, {ofRow} as metadata, {bytes} as bytes,
                         sum({bytes}) over (order by txid, position rows unbounded preceding) as through
                     from actors.event e
                     where (txid, position) > ($1, $2) and {FeedOrder.Settled} order by txid, position limit $3) page
@@ -50,7 +53,7 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Meta
             while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
             {
                 examined++;
-                isCut = reader.GetBoolean(10);
+                isCut = reader.GetBoolean(11);
                 next = Position(reader);
                 var key = RecordKey.Create(reader.GetString(3), reader.GetString(4));
                 if (filter.Matches(key, reader.GetString(6))) events.Add(Event(reader, next, key));
@@ -67,7 +70,7 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Meta
         }
     }
 
-    /// <summary>Returns the position before the events that are wanted. By default it is that of the last event that can be read.</summary>
+    /// <summary>Returns the position before the events that are wanted.</summary>
     internal Task<FeedPosition> StartAsync(FeedStart start, CancellationToken cancellationToken) => source.QueryAsync(
         async reader =>
         {
@@ -79,9 +82,8 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Meta
         cancellationToken,
         FeedOrder.Settle(),
         Sql.Command(
-            $"select txid, position, id from actors.event where {FeedOrder.Settled} and at < to_timestamp($1 / 1000000.0) order by txid desc, position desc limit 1 offset $2",
-            Sql.Long(((start.Since ?? DateTimeOffset.MaxValue) - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond),
-            Sql.Long(start.Last)),
+            $"select txid, position, id from actors.event where {FeedOrder.Settled} and at < to_timestamp($1 / 1000000.0) order by txid desc, position desc limit 1",
+            Sql.Long((start.Since - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond)),
         Sql.Command(Floor));
 
     /// <summary>Removes one chunk of old events. Returns whether there may be more.</summary>
@@ -146,6 +148,9 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Meta
         return FeedPosition.TryParse(reader.GetString(0))!.Value;
     }
 
+    internal static StoredEvent Event(NpgsqlDataReader reader)
+        => Event(reader, Position(reader), RecordKey.Create(reader.GetString(3), reader.GetString(4)));
+
     private static StoredEvent Event(NpgsqlDataReader reader, FeedPosition position, RecordKey key) => new()
     {
         Position = position,
@@ -156,7 +161,7 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Meta
         Data = reader.GetString(7),
         At = reader.GetFieldValue<DateTimeOffset>(8),
         By = reader.GetString(9),
-        Metadata = reader.IsDBNull(11) ? null : reader.GetString(11),
+        Metadata = reader.IsDBNull(10) ? null : reader.GetString(10),
     };
 
     internal static FeedPosition Position(NpgsqlDataReader reader)

@@ -33,6 +33,8 @@ internal sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider 
 
     IDatabaseEraser IStoreDriver.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
 
+    IEventSearch IStoreDriver.Events => new SqliteEventSearch(Open.Lister);
+
     IStoreMember IStoreDriver.Member => Member;
 
     /// <summary>The full path of the file.</summary>

@@ -7,6 +7,8 @@ internal static class SqliteReader
 {
     internal const string Columns = "r.kind, r.key, r.version, r.state, r.status, r.due_at, r.tags, r.updated_at";
 
+    internal const string EventColumns = "position, id, kind, key, type, version, data, at, by, metadata";
+
     internal static IReadOnlyList<RecordSnapshot> Read(SqliteSession session, IReadOnlyList<RecordKey> keys, DateTimeOffset now)
         => session.Snapshot(() =>
         {
@@ -43,16 +45,24 @@ internal static class SqliteReader
     internal static FeedPosition FeedEnd(SqliteSession session)
         => Position(session, "select position, id from event order by position desc limit 1") ?? Purged(session);
 
-    internal static FeedPosition FeedStart(SqliteSession session, FeedStart start) => (start.Since is { } since
-        ? Position(session, "select position, id from event where at < $1 order by position desc limit 1", SqliteValues.Micros(since))
-        : Position(session, "select position, id from event order by position desc limit 1 offset $1", start.Last)) ?? Purged(session);
+    internal static FeedPosition FeedStart(SqliteSession session, FeedStart start)
+    {
+        const string sql = "select position, id from event where at < $1 order by position desc limit 1";
+        return Position(session, sql, SqliteValues.Micros(start.Since)) ?? Purged(session);
+    }
 
     /// <summary>Runs a query for the columns position and id. Returns the position in its first row, or null if there is none.</summary>
     internal static FeedPosition? Position(SqliteSession session, string sql, params object?[] values)
     {
         using var row = session.Query(sql, values);
-        return row.Read() ? FeedPosition.Of(0, row.GetInt64(0), Id(row, 1)) : null;
+        return row.Read() ? Position(row) : null;
     }
+
+    /// <summary>Reads a row that begins with the columns position and id.</summary>
+    internal static FeedPosition Position(SqliteDataReader row) => FeedPosition.Of(0, row.GetInt64(0), Id(row, 1));
+
+    /// <summary>Reads <see cref="EventColumns"/>.</summary>
+    internal static StoredEvent Event(SqliteDataReader row) => Event(row, Position(row), KeyOf(row));
 
     internal static FeedPage ReadFeed(SqliteSession session, FeedPosition after, FeedFilter filter, int limit) => session.Snapshot(() =>
     {
@@ -61,36 +71,34 @@ internal static class SqliteReader
         var events = new List<StoredEvent>();
         var next = FeedPosition.Later(after, floor);
         var (examined, length) = (0, 0);
-        using var row = session.Query(
-            """
-            select position, kind, key, version, type, data, at, id, by, metadata from event
-            where position > $1 order by position limit $2
-            """,
-            after.Row, limit);
+        using var row = session.Query($"select {EventColumns} from event where position > $1 order by position limit $2", after.Row, limit);
         while (length < FeedPage.DataLengthMax && row.Read())
         {
             examined++;
-            var id = Id(row, 7);
-            next = FeedPosition.Of(0, row.GetInt64(0), id);
-            var key = RecordKey.Create(row.GetString(1), row.GetString(2));
+            next = Position(row);
+            var key = KeyOf(row);
             if (!filter.Matches(key, row.GetString(4))) continue;
-            events.Add(new StoredEvent
-            {
-                Position = next,
-                Id = id,
-                Key = key,
-                Version = row.GetInt64(3),
-                Type = row.GetString(4),
-                Data = row.GetString(5),
-                At = SqliteValues.Instant(row.GetInt64(6)),
-                By = row.GetString(8),
-                Metadata = row.IsDBNull(9) ? null : row.GetString(9),
-            });
+            events.Add(Event(row, next, key));
             length += events[^1].Length;
         }
 
         return new FeedPage(events, next, Gone: false, More: examined == limit || length >= FeedPage.DataLengthMax);
     });
+
+    private static StoredEvent Event(SqliteDataReader row, FeedPosition position, RecordKey key) => new()
+    {
+        Position = position,
+        Id = Id(row, 1),
+        Key = key,
+        Type = row.GetString(4),
+        Version = row.GetInt64(5),
+        Data = row.GetString(6),
+        At = SqliteValues.Instant(row.GetInt64(7)),
+        By = row.GetString(8),
+        Metadata = row.IsDBNull(9) ? null : row.GetString(9),
+    };
+
+    private static RecordKey KeyOf(SqliteDataReader row) => RecordKey.Create(row.GetString(2), row.GetString(3));
 
     private static FeedPosition Purged(SqliteSession session) => FeedPosition.TryParse(SqliteSchema.Meta(session, "feed_floor")!)!.Value;
 

@@ -67,6 +67,9 @@ internal readonly record struct FeedPosition(long Transaction, long Row, uint Ma
     /// </summary>
     public static FeedPosition Origin { get; } = new(0, 0, 1);
 
+    /// <summary>A bound that includes all earlier events, but not this one. It need not be the position of an event.</summary>
+    internal FeedPosition Previous => new(Transaction, Row - 1, Mark: 0);
+
     public static FeedPosition Of(long transaction, long row, Guid id)
         => new(transaction, row, BinaryPrimitives.ReadUInt32BigEndian(id.ToByteArray(bigEndian: true)));
 

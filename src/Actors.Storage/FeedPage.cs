@@ -37,10 +37,8 @@ internal sealed record FeedRead(IReadOnlyList<(StoredEvent Event, FeedCursor Cur
     internal bool IsLast { get; init; }
 }
 
-/// <summary>
-/// Where a reader starts: with the events since a time, or with the last ones. Only one of the two is set.
-/// </summary>
-internal readonly record struct FeedStart(DateTimeOffset? Since = null, int Last = 0);
+/// <summary>Where a reader starts: with the events since a time.</summary>
+internal readonly record struct FeedStart(DateTimeOffset Since);
 
 /// <summary>
 /// Selects events. A <see cref="Kind"/> includes the kinds below it: "entity" selects all entity types. Null selects everything.

@@ -20,6 +20,8 @@ internal interface IStoreDriver
 
     IDatabaseEraser Eraser { get; }
 
+    IEventSearch Events { get; }
+
     Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken);
 
     /// <summary>Finds the due records. It may add those of <see cref="StoredKind.Early"/> that are due soon.</summary>

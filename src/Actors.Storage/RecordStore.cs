@@ -39,6 +39,7 @@ internal sealed class RecordStore : IAsyncDisposable
         _receipts = [.. databases.Select(_ => new QueryRoom(options.QueriesMax))];
         _cipher = new SecretCipher(options.SecretKeys, logger);
         _feed = new StoreFeed(databases, _drivers, _queries, _router, _cipher, time);
+        History = new StoreHistory(_drivers, _queries, _feed, _cipher, time);
         _members = new StoreMembers(_drivers, _router, new ClearTextGuard(_cipher, options.IsProduction, logger), options, time, logger);
         _commits = [.. databases.Select(NewQueue)];
         Growth = new StoreGrowth(_drivers, _router, logger);
@@ -87,6 +88,8 @@ internal sealed class RecordStore : IAsyncDisposable
     /// several is down, its records are unavailable until it answers.
     /// </summary>
     public Task MigrateAsync(CancellationToken cancellationToken) => _members.OpenAsync(cancellationToken);
+
+    internal StoreHistory History { get; }
 
     internal StoreEraser Eraser => new([.. Members], _cipher, _feed.ForgetRecentEvents);
 

@@ -19,15 +19,13 @@ internal sealed class StoreFeed(
     internal IReadOnlyList<FeedTail> Tails
         => field ??= [.. databases.Select(database => new FeedTail(database, time) { OnPurge = ForgetRecentEvents })];
 
+    /// <summary>The indexes of the databases that can have events.</summary>
+    internal IEnumerable<int> Feeds => router.Map.Feeds;
+
     internal async Task<FeedRead> ReadAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken)
     {
-        var map = router.Map;
-        after = LegacyCursors.Resolve(after, map.Founders);
-
-        // Another silo can have issued the cursor after a database was added.
-        if (NamesStranger(map, after)) map = await RequireLayoutsAsync(map, cancellationToken).ConfigureAwait(false);
-        if (NamesStranger(map, after)) return new FeedRead([], after, Gone: true);
-        SlotRouter.RequireMembers(map);
+        after = LegacyCursors.Resolve(after, router.Map.Founders);
+        if (await FindMapAsync(after, cancellationToken).ConfigureAwait(false) is not { } map) return new FeedRead([], after, Gone: true);
 
         var cursor = after;
         if (map.Roster is { } roster)
@@ -93,8 +91,42 @@ internal sealed class StoreFeed(
         return first == changed || await ((Task<bool>)first).ConfigureAwait(false);
     }
 
-    /// <summary>Returns a cursor with the position that each database answers.</summary>
+    /// <summary>Returns a map with all databases of a cursor, or null if the cursor is that of another store.</summary>
+    internal async ValueTask<SlotMap?> FindMapAsync(FeedCursor cursor, CancellationToken cancellationToken)
+    {
+        var map = router.Map;
+
+        // Another silo can have issued the cursor after a database was added.
+        if (NamesStranger(map, cursor)) map = await RequireLayoutsAsync(map, cancellationToken).ConfigureAwait(false);
+        if (NamesStranger(map, cursor)) return null;
+        SlotRouter.RequireMembers(map);
+        return map;
+    }
+
+    /// <summary>Returns a cursor with the position that each database answers, raised to keep the events of moved keys in order.</summary>
     internal async Task<FeedCursor> CursorAsync(Func<IRecordDatabase, Task<FeedPosition>> query)
+    {
+        var (cursor, map) = await AskAllAsync(query).ConfigureAwait(false);
+        return Handovers.Raise(cursor, map.Layouts);
+    }
+
+    /// <summary>Returns the end of each database's feed. No event can still be added before it.</summary>
+    internal async Task<FeedCursor> EndsAsync(CancellationToken cancellationToken)
+    {
+        var (cursor, _) = await AskAllAsync(database => database.FeedEndAsync(cancellationToken)).ConfigureAwait(false);
+        return cursor;
+    }
+
+    /// <summary>Returns the position before the oldest event of a database.</summary>
+    internal async Task<FeedPosition> OldestAsync(int i, CancellationToken cancellationToken)
+        => OrOrigin(await queries[i].AskAsync(() => databases[i].FeedStartAsync(Oldest, cancellationToken)).ConfigureAwait(false));
+
+    internal void ForgetRecentEvents()
+    {
+        foreach (var tail in Tails) tail.Forget();
+    }
+
+    private async Task<(FeedCursor Cursor, SlotMap Map)> AskAllAsync(Func<IRecordDatabase, Task<FeedPosition>> query)
     {
         while (true)
         {
@@ -107,13 +139,8 @@ internal sealed class StoreFeed(
 
             var named = map.Feeds.Select(i => drivers[i].Id).Zip(positions, KeyValuePair.Create).Concat(now.Roster?.Removed ?? []);
             var cursor = named.Aggregate(FeedCursor.Start, (all, one) => all.With(one.Key, OrOrigin(one.Value)));
-            return Handovers.Raise(cursor, now.Layouts);
+            return (cursor, now);
         }
-    }
-
-    internal void ForgetRecentEvents()
-    {
-        foreach (var tail in Tails) tail.Forget();
     }
 
     private Task<FeedPage> ReadStoredAsync(int i, FeedPosition after, FeedFilter filter, int limit, CancellationToken cancellationToken)
@@ -157,17 +184,16 @@ internal sealed class StoreFeed(
         foreach (var id in roster.Members.Concat(roster.Removed.Keys).Except(cursor.Positions.Keys))
         {
             var wasAddedSince = map.Unused.Contains(id) || (!isStart && !roster.Founders.Contains(id));
-            var oldest = wasAddedSince ? FeedPosition.Origin : await OldestAsync(id).ConfigureAwait(false);
+            var oldest = wasAddedSince ? FeedPosition.Origin : await OldestOfAsync(id).ConfigureAwait(false);
             cursor = cursor.With(id, OrOrigin(oldest));
         }
 
         return cursor;
 
-        Task<FeedPosition> OldestAsync(string id)
+        Task<FeedPosition> OldestOfAsync(string id)
         {
             if (roster.Removed.TryGetValue(id, out var last)) return Task.FromResult(last);
-            var i = map.Members.First(member => drivers[member].Id == id);
-            return queries[i].AskAsync(() => databases[i].FeedStartAsync(Oldest, cancellationToken));
+            return OldestAsync(map.Members.First(member => drivers[member].Id == id), cancellationToken);
         }
     }
 }

@@ -96,6 +96,8 @@ internal sealed class StoreListings(RecordStore store) : StoreService(store)
 /// <summary>Reads events.</summary>
 internal sealed class StoreEvents(RecordStore store) : StoreService(store)
 {
+    internal StoreHistory History => Store.History;
+
     internal Task<FeedRead> ReadFeedAsync(FeedCursor after, FeedFilter filter, int limit, CancellationToken cancellationToken)
         => Store.ReadFeedAsync(after, filter, limit, cancellationToken);
 

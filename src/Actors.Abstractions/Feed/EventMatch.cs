@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Actors.Feed;
 
-/// <summary>The rule that selects events. The store compiles this file too, and no SQL repeats it.</summary>
+/// <summary>The rule that selects events. The store compiles this file too. Only its searches repeat the rule in SQL.</summary>
 /// <param name="Kind">A kind, which includes the kinds below it; null for all.</param>
 /// <param name="Types">The types of events; empty for all.</param>
 /// <param name="Prefix">The beginning of the keys.</param>

@@ -10,6 +10,10 @@ internal interface IFeedGrain : IGrainWithStringKey
     /// <summary>Returns the events after a cursor. If there are none yet, waits up to <see cref="ReadFeed.Wait"/>.</summary>
     [Alias("Read"), ResponseTimeout(Polls.ResponseTimeout)]
     Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken);
+
+    /// <summary>Returns a page of past events, newest first. They have no cursors of their own.</summary>
+    [Alias("ReadHistory")]
+    Task<Page<FeedEvent>> ReadHistoryAsync(ReadHistory request, CancellationToken cancellationToken);
 }
 
 /// <summary>Selects the events to read.</summary>
@@ -18,9 +22,9 @@ public sealed record ReadFeed
 {
     /// <summary>
     /// Where to start: after the event or batch with this cursor; with the events since a time such as "2026-01-31T12:00:00Z"; or with the last N
-    /// events of each database, 1 to 10,000, written as "-N". "" starts at the first event that is kept, null at the next one.
+    /// matching events, 1 to 10,000, written as "-N". "" starts at the first event that is kept, null at the next one.
     /// </summary>
-    /// <remarks>The last N events are counted before the kind, the prefix and the types filter them, so you can get fewer.</remarks>
+    /// <remarks>The last N events are searched among the newest two million of each database. All lanes together get N.</remarks>
     [Id(0)]
     public string? After { get; init; }
 

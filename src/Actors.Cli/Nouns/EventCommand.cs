@@ -26,7 +26,7 @@ internal static class EventCommand
             new("--kind") { Description = "Only events of this kind: lock, role, entity/TYPE or saga/DEFINITION." },
             new("--prefix") { Description = "Only events of things whose name begins with this." },
             new("--type") { Description = "Only events of this type, such as saga-completed. audit: what operators do." },
-            new("--after") { Description = "Only events after a time, or after the 'cursor' of an event in JSON." },
+            new("--after") { Description = "Only events after a time, or after the 'cursor' of an event in JSON. -N: the last N." },
         ];
         var command = new Command(name, description);
         foreach (var filter in filters) command.Options.Add(filter);

@@ -8,6 +8,7 @@ namespace Actors.Feed;
 public sealed class EventFeed(GrainCalls calls)
 {
     private static readonly TimeSpan Slice = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SearchTime = TimeSpan.FromSeconds(10);
 
     /// <summary>Reads one batch of events.</summary>
     public Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken = default)
@@ -15,10 +16,14 @@ public sealed class EventFeed(GrainCalls calls)
         ArgumentNullException.ThrowIfNull(request);
         AllTenants.Require("The feed");
 
+        // The search for the last events can take seconds, and an early retry would only double its work.
+        var searches = request.After is ['-', ..];
+        var wait = searches ? request.Wait + SearchTime : request.Wait;
+
         // The grain ends its wait within 5 s anyway. Orleans would give a cancellation to any of the feed's workers, and one that does not
         // have the call looks for it for 3 s, in which its silo cannot stop.
         return calls.ReadAsync(
-            _ => calls.Grain<IFeedGrain>(GrainTypes.Feed, "0").ReadAsync(request, CancellationToken.None), cancellationToken, request.Wait);
+            _ => calls.Grain<IFeedGrain>(GrainTypes.Feed, "0").ReadAsync(request, CancellationToken.None), cancellationToken, wait);
     }
 
     /// <summary>Returns the events as they are committed, until cancelled.</summary>
@@ -43,5 +48,15 @@ public sealed class EventFeed(GrainCalls calls)
             foreach (var read in batch.Events) yield return read;
             request = request with { After = batch.Next, Wait = Slice };
         }
+    }
+
+    /// <summary>Reads a page of past events, newest first.</summary>
+    internal Task<Page<FeedEvent>> ReadHistoryAsync(ReadHistory request, CancellationToken cancellationToken)
+    {
+        AllTenants.Require("The feed");
+
+        // The grain bounds its search. See ReadAsync for why it is not cancelled.
+        return calls.ListAsync(
+            _ => calls.Grain<IFeedGrain>(GrainTypes.Feed, "0").ReadHistoryAsync(request, CancellationToken.None), cancellationToken);
     }
 }

@@ -1,29 +1,70 @@
+using System.Collections.Immutable;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Actors.Records;
 using Actors.Requests;
 using Actors.Telemetry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
 namespace Actors.Feed;
 
-/// <summary>The feed as server-sent events. The id of an event is the cursor that resumes after it.</summary>
+/// <summary>The feed as server-sent events, whose ids are the cursors that resume after them, and as a list of past events.</summary>
 internal static class FeedEndpoints
 {
     private static readonly TimeSpan Slice = TimeSpan.FromSeconds(5);
 
-    internal static void MapFeed(this IEndpointRouteBuilder v1) => v1.MapGet("/events", FollowAsync).WithName("FollowEvents")
-        .WithSummary(
-            "Streams committed events in order, as server-sent events. 'after' is the 'id' of the last event that you have seen, a time, or '-N' for the last N events; empty for all. 'type' is one or several types, such as 'lock-expired,lock-broken'; 'audit' stands for what operators do.")
-        .WithTags("Events").ProducesProblems(ActorsErrorCode.InvalidCursor, ActorsErrorCode.CursorExpired)
-        .Produces<EventBody>(StatusCodes.Status200OK, "text/event-stream").WithMetadata(RequestLoad.Streams);
+    internal static void MapFeed(this IEndpointRouteBuilder v1)
+    {
+        v1.MapGet("/events", FollowAsync).WithName("FollowEvents")
+            .WithSummary(
+                "Streams committed events in order, as server-sent events. 'after' is the 'id' of the last event that you have seen, "
+                + "a time, or '-N' for the last N matching events; empty for all. 'type' is one or several types, such as "
+                + "'lock-expired,lock-broken'; 'audit' stands for what operators do.")
+            .WithTags("Events").ProducesProblems(ActorsErrorCode.InvalidCursor, ActorsErrorCode.CursorExpired)
+            .Produces<EventBody>(StatusCodes.Status200OK, "text/event-stream").WithMetadata(RequestLoad.Streams);
+        v1.MapGet("/events/history", ListAsync).WithName("ListEvents")
+            .WithSummary(
+                "Lists the events that are kept, newest first, with the filters of the stream. 'key' selects one record, and needs "
+                + "its full 'kind'. Only a page without 'nextCursor' is the last one.")
+            .WithTags("Events").ProducesProblems(ActorsErrorCode.InvalidCursor);
+    }
+
+    private static async Task<Ok<ListBody<EventBody>>> ListAsync(
+        ActorsClient actors, string? kind, string? key, string? prefix, string? type, Page page, CancellationToken cancellationToken)
+    {
+        var request = new ReadHistory
+        {
+            Kind = NullIfEmpty(kind),
+            Key = NullIfEmpty(key),
+            Prefix = prefix ?? "",
+            Types = TypesOf(NullIfEmpty(type)),
+            Limit = page.Limit,
+            Cursor = NullIfEmpty(page.Cursor),
+        };
+        if (request.Key is not null) RequireRecord(request.Kind, request.Key);
+        var found = await actors.Events.ReadHistoryAsync(request, cancellationToken).ConfigureAwait(false);
+        return TypedResults.Ok(new ListBody<EventBody>([.. found.Items.Select(EventBody.Of)], found.NextCursor));
+    }
+
+    private static void RequireRecord(string? kind, string key)
+    {
+        if (Names.Validate("key", key) is { } wrong) throw new RefusedException(wrong);
+        if (kind is not (null or GrainTypes.Entity or GrainTypes.Saga or GrainTypes.Stream)) return;
+        throw RequestHeaders.Refuse("'key' needs the full 'kind' of its record, such as 'lock', 'entity/stock' or 'saga/place-order'.");
+    }
+
+    private static string? NullIfEmpty(string? text) => text?.Length > 0 ? text : null;
+
+    private static ImmutableArray<string> TypesOf(string? list) => list is null ? [] : [.. list.Split(',')];
 
     private static async Task<IResult> FollowAsync(
         ActorsClient actors, string? kind, string? prefix, string? type, string? after, LastEventId last, CancellationToken cancellationToken)
     {
-        var request = new ReadFeed { After = last.Value ?? after, Kind = kind, Prefix = prefix ?? "", Types = type is null ? [] : [.. type.Split(',')] };
+        var request = new ReadFeed { After = last.Value ?? after, Kind = kind, Prefix = prefix ?? "", Types = TypesOf(type) };
 
         // The first read is done before the stream begins, so that an invalid cursor gets a problem and not a broken stream.
         var first = await actors.Events.ReadAsync(request, cancellationToken).ConfigureAwait(false);

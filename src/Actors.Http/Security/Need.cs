@@ -171,7 +171,8 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["ListOutboxes"] = One(Cluster, Verb.See),
         ["ActOnOutboxMessage"] = One(Outboxes, Verb.Operate, "name"),
 
-        ["FollowEvents"] = Events,
+        ["FollowEvents"] = request => Events(request, request.Query["prefix"].ToString(), isPrefix: true),
+        ["ListEvents"] = History,
 
         // A service cannot publish keys for another one, or use up its tokens.
         ["PublishServiceKey"] = One(Services, Verb.Write, "name"),
@@ -189,11 +190,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
     internal static Need? Of(string operation, HttpRequest request) => Table.TryGetValue(operation, out var need) ? need(request) : null;
 
     /// <summary>Returns what reading an event of one record needs.</summary>
-    internal static Need OfEvent(string kind, string key)
-    {
-        var need = OfEvents(kind, key);
-        return need with { IsPrefix = need.Names.Length == 0 };
-    }
+    internal static Need OfEvent(string kind, string key) => OfEvents(kind, key, isPrefix: false);
 
     /// <summary>The need for the whole of what it is a part of: for a signal, that is its saga.</summary>
     internal Need ToWhole()
@@ -234,9 +231,13 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         request.Query[parameter] is [{ Length: > 0 } definition] ? $"{definition}/{request.Query["prefix"]}" : "",
         IsPrefix: true);
 
-    private static Need Events(HttpRequest request) => OfEvents($"{request.Query["kind"]}", $"{request.Query["prefix"]}");
+    private static Need History(HttpRequest request) => request.Query["key"].ToString() is { Length: > 0 } key
+        ? Events(request, key, isPrefix: false)
+        : Events(request, request.Query["prefix"].ToString(), isPrefix: true);
 
-    private static Need OfEvents(string kinds, string prefix)
+    private static Need Events(HttpRequest request, string keys, bool isPrefix) => OfEvents($"{request.Query["kind"]}", keys, isPrefix);
+
+    private static Need OfEvents(string kinds, string keys, bool isPrefix)
     {
         var kind = kinds.Split('/', 2);
         if (kind is [GrainTypes.Entity, var entity] && SecurityEntities.Contains(entity)) return new Need(Cluster, Verb.Operate, "", IsPrefix: true);
@@ -253,12 +254,11 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
             GrainTypes.Subscription => Subscriptions,
             _ => Right.All,
         };
-        var names = area switch
+        return (area, kind) switch
         {
-            Entities or Sagas => kind is [_, var type] ? $"{type}/{prefix}" : "",
-            Right.All => "",
-            _ => prefix,
+            (Entities or Sagas, [_, var type]) => new Need(area, Verb.Read, $"{type}/{keys}", isPrefix),
+            (Sagas or Right.All, _) => new Need(area, Verb.Read, "", IsPrefix: true),
+            _ => new Need(area, Verb.Read, keys, isPrefix),
         };
-        return new Need(area, Verb.Read, names, IsPrefix: true);
     }
 }

@@ -15,6 +15,9 @@ internal sealed class FeedGrain(
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
+    private static readonly Refusal InvalidPage = new(
+        ActorsErrorCode.InvalidCursor, "The cursor is invalid. Use the 'nextCursor' of the previous page, or leave it out.");
+
     public async Task<FeedBatch> ReadAsync(ReadFeed request, CancellationToken cancellationToken)
     {
         var batch = await ReadEventsAsync(request, cancellationToken);
@@ -25,9 +28,43 @@ internal sealed class FeedGrain(
         return batch with { Now = read.Now };
     }
 
+    public async Task<Page<FeedEvent>> ReadHistoryAsync(ReadHistory request, CancellationToken cancellationToken)
+    {
+        var from = FeedCursor.TryParse(request.Cursor);
+        if (request.Cursor is not null && from is null) return new([], Refusal: InvalidPage);
+        if (!await memory.WaitForRoomAsync()) throw RecordFaults.NoMemory();
+
+        var limit = Math.Clamp(request.Limit, 1, RecordQuery.LimitMax);
+        var dependsOnNames = MayHaveRenames(request.Kind) && !request.Types.IsEmpty;
+        var renames = names.Known;
+        while (true)
+        {
+            var query = new EventQuery(request.Kind, request.Prefix, request.Key) { Types = Widen(request.Kind, request.Types, renames) };
+            var page = await store.AskAsync(one => one.History.ReadAsync(query, from, limit, cancellationToken));
+            if (page is null) return new([], Refusal: InvalidPage);
+
+            var events = page.Events.Select(stored => Event(stored, cursor: ""));
+            var current = dependsOnNames ? await names.ReadAsync().WaitAsync(cancellationToken) : renames;
+            if (current == renames) return new([.. Select(events, request.Types, renames)], page.Next?.ToString());
+            renames = current;
+        }
+    }
+
+    private async Task<FeedCursor?> ResolveStartAsync(ReadFeed request, CancellationToken cancellationToken)
+    {
+        var counted = EventQuery.Everything;
+        if (FeedStarts.ReadLast(request.After) is not null)
+        {
+            var renames = DependsOnNames(request) ? await names.ReadAsync().WaitAsync(cancellationToken) : names.Known;
+            counted = new EventQuery(request.Kind, request.Prefix) { Types = Widen(request.Kind, request.Types, renames) };
+        }
+
+        return await FeedStarts.ResolveAsync(store, request.After, counted, cancellationToken);
+    }
+
     private async Task<FeedBatch> ReadEventsAsync(ReadFeed request, CancellationToken cancellationToken)
     {
-        if (await FeedStarts.ResolveAsync(store, request.After, cancellationToken) is not { } cursor)
+        if (await ResolveStartAsync(request, cancellationToken) is not { } cursor)
         {
             return new FeedBatch([], "", FeedStarts.Refuse(request.After));
         }
@@ -43,27 +80,31 @@ internal sealed class FeedGrain(
             if (batch.Refusal is not null || batch.Next == cursor.ToString()) return batch;
 
             var current = await names.ReadAsync().WaitAsync(cancellationToken);
-            if (current == renames) return Select(batch, request.Types, renames);
+            if (current == renames) return batch with { Events = [.. Select(batch.Events, request.Types, renames)] };
 
             // The read may have passed an event under a name that this silo did not know.
             (renames, wait) = (current, TimeSpan.Zero);
         }
     }
 
-    /// <summary>Only entities and sagas rename their events. A subscription that reads all types selects by itself.</summary>
+    /// <summary>A subscription that reads all types selects by itself.</summary>
     private static bool DependsOnNames(ReadFeed request)
-    {
-        var mayHaveRenames = request.Kind is null || request.Kind.Split('/')[0] is GrainTypes.Entity or GrainTypes.Saga;
-        return mayHaveRenames && (!request.Types.IsEmpty || request.Lane is not null);
-    }
+        => MayHaveRenames(request.Kind) && (!request.Types.IsEmpty || request.Lane is not null);
+
+    /// <summary>Only entities and sagas rename their events.</summary>
+    private static bool MayHaveRenames(string? kind) => kind is null || kind.Split('/')[0] is GrainTypes.Entity or GrainTypes.Saga;
+
+    /// <summary>Returns all types under which the selected events can be stored.</summary>
+    private static ImmutableArray<string> Widen(string? kind, ImmutableArray<string> types, EventRenames renames)
+        => AuditEvents.Expand(renames.Widen(kind, types));
 
     /// <summary>Gives the events their other names. Leaves out those that only a rename in another kind has let through.</summary>
-    private static FeedBatch Select(FeedBatch batch, ImmutableArray<string> types, EventRenames renames)
+    private static IEnumerable<FeedEvent> Select(IEnumerable<FeedEvent> events, ImmutableArray<string> types, EventRenames renames)
     {
-        if (renames.All.IsEmpty) return batch;
+        if (renames.All.IsEmpty) return events;
         var selected = AuditEvents.Expand(types);
-        var named = batch.Events.Select(read => (read with { OtherTypes = renames.OtherNamesOf(read.Kind, read.Type) }).SelectedBy(types));
-        return batch with { Events = [.. named.Where(read => types.IsEmpty || selected.Contains(read.Type))] };
+        var named = events.Select(read => (read with { OtherTypes = renames.OtherNamesOf(read.Kind, read.Type) }).SelectedBy(types));
+        return named.Where(read => types.IsEmpty || selected.Contains(read.Type));
     }
 
     private async Task<FeedBatch> ReadAsync(ReadFeed request, FeedCursor cursor, CancellationToken cancellationToken)
@@ -123,22 +164,25 @@ internal sealed class FeedGrain(
     }
 
     private static FeedBatch Batch(FeedRead read)
-        => new([.. read.Events.Select(Event)], read.Next.ToString()) { HasMore = read.More, IsLast = read.IsLast };
-
-    private static FeedEvent Event((StoredEvent Event, FeedCursor Cursor) read)
     {
-        var (data, trace) = StoredTrace.Split(read.Event.Data);
-        var metadata = Metadata.Parse(read.Event.Metadata);
+        var events = read.Events.Select(one => Event(one.Event, one.Cursor.ToString()));
+        return new([.. events], read.Next.ToString()) { HasMore = read.More, IsLast = read.IsLast };
+    }
+
+    private static FeedEvent Event(StoredEvent stored, string cursor)
+    {
+        var (data, trace) = StoredTrace.Split(stored.Data);
+        var metadata = Metadata.Parse(stored.Metadata);
         return new()
         {
-            Cursor = read.Cursor.ToString(),
-            Id = read.Event.Id,
-            Kind = read.Event.Key.Kind,
-            Key = read.Event.Key.Key,
-            Version = read.Event.Version,
-            Type = read.Event.Type,
-            At = read.Event.At,
-            By = read.Event.By.Length > 0 ? read.Event.By : null,
+            Cursor = cursor,
+            Id = stored.Id,
+            Kind = stored.Key.Kind,
+            Key = stored.Key.Key,
+            Version = stored.Version,
+            Type = stored.Type,
+            At = stored.At,
+            By = stored.By.Length > 0 ? stored.By : null,
             Data = data,
             TraceParent = metadata?.Trace ?? trace,
             OwnContext = metadata?.Context,

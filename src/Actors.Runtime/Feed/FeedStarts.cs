@@ -21,19 +21,25 @@ internal static class FeedStarts
         return TimeInput.TryRead(after, out _, out var fault) ? Invalid : new Refusal(ActorsErrorCode.InvalidCursor, fault);
     }
 
-    /// <summary>Returns the cursor for a start, or null if the text is invalid.</summary>
-    internal static async Task<FeedCursor?> ResolveAsync(StoreEvents store, string? after, CancellationToken cancellationToken) => after switch
+    /// <summary>Returns the cursor for a start, or null if the text is invalid. "-N" counts the events that the query selects.</summary>
+    internal static async Task<FeedCursor?> ResolveAsync(
+        StoreEvents store, string? after, EventQuery query, CancellationToken cancellationToken) => after switch
     {
         null => await store.AskAsync(one => one.FeedEndAsync(cancellationToken)),
         "" => FeedCursor.Start,
-        _ when Read(after) is { } start => await store.AskAsync(one => one.FeedStartAsync(start, cancellationToken)),
+        _ when ReadLast(after) is { } last => await store.AskAsync(one => one.History.StartOfLastAsync(query, last, cancellationToken)),
+        _ when ReadTime(after) is { } start => await store.AskAsync(one => one.FeedStartAsync(start, cancellationToken)),
         _ => FeedCursor.TryParse(after),
     };
 
-    /// <summary>Reads a time or a number of events. Cursors are neither: they begin with a letter and have no colon.</summary>
-    private static FeedStart? Read(string after)
+    /// <summary>Reads the number in "-N". Returns null for any other start.</summary>
+    internal static int? ReadLast(string? after)
     {
-        if (after[0] == '-') return int.TryParse(after[1..], NumberStyles.None, CultureInfo.InvariantCulture, out var last) && last is >= 1 and <= LastMax ? new FeedStart(Last: last) : null;
-        return TimeInput.TryRead(after, out var since, out _) ? new FeedStart(since) : null;
+        if (after is not ['-', .. var digits]) return null;
+        var isNumber = int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var last);
+        return isNumber && last is >= 1 and <= LastMax ? last : null;
     }
+
+    /// <summary>A cursor is no time: it begins with a letter and has no colon.</summary>
+    private static FeedStart? ReadTime(string after) => TimeInput.TryRead(after, out var since, out _) ? new FeedStart(since) : null;
 }

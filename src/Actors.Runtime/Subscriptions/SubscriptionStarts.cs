@@ -25,7 +25,7 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
         // The oldest event of today. A reader that begins at FeedCursor.Start would skip events that are purged before it reads them.
         var cursor = from?.Length == 0
             ? await store.AskAsync(one => one.FeedStartAsync(new FeedStart(DateTimeOffset.UnixEpoch), cancellationToken))
-            : await FeedStarts.ResolveAsync(store, from, cancellationToken);
+            : await FeedStarts.ResolveAsync(store, from, EventQuery.Everything, cancellationToken);
         if (cursor is null) return new SubscriptionStart("", Refusal: FeedStarts.Refuse(from));
 
         var first = await store.AskAsync(one => one.ReadFeedAsync(cursor, new FeedFilter(), limit: 1, cancellationToken));

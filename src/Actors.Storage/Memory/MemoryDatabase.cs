@@ -36,6 +36,8 @@ internal sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
 
     IDatabaseEraser IStoreDriver.Eraser => new MemoryEraser(_tables, _gate);
 
+    IEventSearch IStoreDriver.Events => new MemoryEventSearch(_tables, _gate);
+
     IStoreMember IStoreDriver.Member => _member;
 
     public Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken) => Task.CompletedTask;

@@ -26,9 +26,11 @@ internal sealed class MemoryTables
 
     internal FeedPosition FeedStart(FeedStart start)
     {
-        var before = start.Since is { } since ? _events.FindLastIndex(item => item.At < since) : _events.Count - 1 - start.Last;
+        var before = _events.FindLastIndex(item => item.At < start.Since);
         return before < 0 ? _floor : _events[before].Position;
     }
+
+    internal StoredEvent? FindEvent(long row) => _events.ElementAtOrDefault((int)(row - _floor.Row) - 1);
 
     internal long HighestVersion() => _records.Values.Select(record => record.Version).Concat(_floors.Values).DefaultIfEmpty().Max();
 
@@ -94,7 +96,7 @@ internal sealed class MemoryTables
 
     internal FeedPage ReadFeed(FeedPosition after, FeedFilter filter, int limit)
     {
-        if (after.IsGone(_floor, _events.ElementAtOrDefault((int)(after.Row - _floor.Row) - 1)?.Position)) return new FeedPage([], after, Gone: true);
+        if (after.IsGone(_floor, FindEvent(after.Row)?.Position)) return new FeedPage([], after, Gone: true);
         var first = Math.Max(0, (int)(after.Row - _floor.Row));
         var read = FeedPage.Take(_events, first, limit);
         var hasMore = read.Count == limit || first + read.Count < _events.Count;

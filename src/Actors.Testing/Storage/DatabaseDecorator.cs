@@ -27,6 +27,8 @@ internal abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDataba
 
     IDatabaseEraser IStoreDriver.Eraser => _driver.Eraser;
 
+    IEventSearch IStoreDriver.Events => _driver.Events;
+
     IStoreMember IStoreDriver.Member => _driver.Member;
 
     public virtual Task MigrateAsync(SlotRange slots, CancellationToken cancellationToken)

@@ -49,6 +49,10 @@ public sealed class RenameTests
         Assert.Equal("""{"fullName":"Ada","level":"premium","visits":1}""", stored!.State);
         var former = await careful.Client.Entities.ExecuteAsync("guest", "bo", "register", """{"name":"Bo"}""", cancellationToken: Cancel);
         Assert.Equal("\"Bo\"", former.Body);
+
+        var history = await careful.Http.GetFromJsonAsync<JsonElement>("/v1/events/history?type=signed-up", Cancel);
+        var events = history.GetProperty("items").EnumerateArray().Select(item => $"{item.GetProperty("key")} {item.GetProperty("type")}");
+        Assert.Equal(["bo signed-up", "ada signed-up"], events);
     }
 
     [Fact]

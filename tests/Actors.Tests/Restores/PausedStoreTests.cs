@@ -82,7 +82,7 @@ public sealed class PausedStoreTests
         async Task<bool> HasOldEventsAsync()
         {
             var store = node.Host.Services.GetRequiredService<RecordStore>();
-            var start = await store.FeedStartAsync(new FeedStart { Last = 100 }, Cancel);
+            var start = await store.History.StartOfLastAsync(EventQuery.Everything, 100, Cancel);
             var read = await store.ReadFeedAsync(start, new FeedFilter("saga/archive-note", ""), 100, Cancel);
             return read.Events.Count > 0;
         }

@@ -133,7 +133,7 @@ public abstract partial class RecordDatabaseSpec
     }
 
     [Fact]
-    public async Task A_reader_can_start_at_a_time_or_with_the_last_events()
+    public async Task A_reader_can_start_at_a_time()
     {
         var key = Key("a");
         await CommitAsync(Insert(key) with { Events = [new NewEvent("one", "1")] });
@@ -145,9 +145,6 @@ public abstract partial class RecordDatabaseSpec
         Assert.Equal(["two", "three"], await FromAsync(new FeedStart(times["two"] - TimeSpan.FromMilliseconds(5))));
         Assert.Equal(["one", "two", "three"], await FromAsync(new FeedStart(times["one"] - TimeSpan.FromDays(1))));
         Assert.Empty(await FromAsync(new FeedStart(times["three"] + TimeSpan.FromDays(1))));
-        Assert.Equal(["three"], await FromAsync(new FeedStart(Last: 1)));
-        Assert.Equal(["two", "three"], await FromAsync(new FeedStart(Last: 2)));
-        Assert.Equal(["one", "two", "three"], await FromAsync(new FeedStart(Last: 9)));
 
         async Task<IEnumerable<string>> FromAsync(FeedStart start)
             => (await Store.ReadFeedAsync(await Store.FeedStartAsync(start, Cancel), Everything, 100, Cancel)).Events.Select(read => read.Event.Type);
