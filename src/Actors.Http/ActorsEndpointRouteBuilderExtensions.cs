@@ -191,7 +191,8 @@ public static class ActorsEndpointRouteBuilderExtensions
         MemoryAdmission.ExcludeLists(endpoint);
         var pipeline = new ApplicationBuilder(endpoint.ApplicationServices);
         pipeline.UseMiddleware<ProblemMiddleware>().UseMiddleware<WebPageMiddleware>(WebPageMiddleware.Routes.Ours)
-            .UseMiddleware<CallerMiddleware>().UseMiddleware<AdmissionMiddleware>().Run(endpoint.RequestDelegate!);
+            .Use(RequestPath.ReadNamesAsync).UseMiddleware<CallerMiddleware>().UseMiddleware<AdmissionMiddleware>()
+            .Run(endpoint.RequestDelegate!);
         endpoint.RequestDelegate = pipeline.Build();
     }
 }

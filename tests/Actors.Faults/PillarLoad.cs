@@ -154,7 +154,7 @@ internal sealed class PillarLoad(HttpClient http) : IDisposable
     private Task ListAsync() => RepeatAsync(async _ =>
     {
         await CallAsync(HttpMethod.Get, "/v1/entities/counter?prefix=r-&limit=5", null, [200]);
-        await CallAsync(HttpMethod.Get, "/v1/entities/counter/count", null, [200]);
+        await CallAsync(HttpMethod.Get, "/v1/entity-types/counter/count", null, [200]);
         await CallAsync(HttpMethod.Get, "/v1/locks?limit=5", null, [200]);
         await CallAsync(HttpMethod.Get, "/v1/roles?limit=5", null, [200]);
         await CallAsync(HttpMethod.Get, "/v1/sagas?limit=5", null, [200]);

@@ -17,8 +17,7 @@ internal sealed record ApiRequest(HttpMethod Method, string Path, JsonNode? Body
     internal static string PathOf(params IEnumerable<string> parts) => string.Concat(parts.Select(part => part switch
     {
         "" => throw new UsageException("A name is empty. Check the variables in the command line."),
-        "." or ".." => throw new UsageException($"'{part}' cannot be a name: it has another meaning in the path of a URL."),
-        _ => $"/{Uri.EscapeDataString(part)}",
+        _ => $"/{PathNames.Escape(part)}",
     }));
 
     /// <summary>The request with one more parameter in its query; the same one if there is no value.</summary>

@@ -96,7 +96,7 @@ internal sealed partial class DocumentFollower(
         if (document is null)
         {
             var isExpected = provider.IsOptional && _applied is null;
-            var route = $"/v1/entities/document/{Uri.EscapeDataString(provider.Document)}";
+            var route = $"/v1/entities/document/{PathNames.Escape(provider.Document)}";
             if (!isExpected) Refuse($"It does not exist. Create it with PUT {route}.");
             return;
         }

@@ -23,8 +23,6 @@ internal static class EntityEndpoints
         entities.MapGet("", ListAsync).WithName("ListEntities")
             .WithSummary("Lists the entities of a type, optionally by id prefix, and by tag or by indexed members.")
             .ProducesProblems(InvalidCursor).ProducesProblems(EntityFilter.Problems);
-        entities.MapGet("/count", CountAsync).WithName("CountEntities").WithSummary("Counts entities, with the same filters as the list.")
-            .ProducesProblems(EntityFilter.Problems);
         entities.MapGet("/{id}", DescribeAsync).WithName("GetEntity").WithSummary("Returns an entity, with its version as ETag.")
             .Produces(StatusCodes.Status304NotModified).ProducesProblems(ActorsErrorCode.NotFound, VersionAhead);
         entities.MapGet("/{id}/observe", ObserveAsync).WithName("ObserveEntity")
@@ -40,6 +38,11 @@ internal static class EntityEndpoints
         v1.MapBatches();
         v1.MapGet("/entity-types", ListTypesAsync).WithName("ListEntityTypes").WithTags("Entities")
             .WithSummary("Lists the entity types with their commands, as JSON schemas.");
+
+        // Not below /entities/{type}, where every segment is an id.
+        v1.MapGet("/entity-types/{type}/count", CountAsync).WithName("CountEntities").WithTags("Entities")
+            .WithSummary("Counts the entities of a type, with the same filters as their list.")
+            .ProducesProblems(UnknownEntityType).ProducesProblems(EntityFilter.Problems).AddEndpointFilter(RefuseSecurity);
     }
 
     /// <summary>Callers who may write entities could otherwise create tokens with more rights than they have, or keys of other services.</summary>

@@ -26,7 +26,7 @@ internal static partial class JsonReplies
     /// <summary>Returns 201 with the address of what was created: the request's own, or one below it.</summary>
     internal static Created<T> Created<T>(HttpContext context, T value, string? id = null)
     {
-        context.Response.Headers.Location = PathOf(context.Request) + (id is null ? "" : $"/{Uri.EscapeDataString(id)}");
+        context.Response.Headers.Location = PathOf(context.Request) + (id is null ? "" : $"/{PathNames.Escape(id)}");
         return TypedResults.Created((string?)null, value);
     }
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Actors.Requests;
 
-/// <summary>Refuses escapes that the server does not decode, because they would be read as a different name.</summary>
+/// <summary>Reads the names in a path. Refuses escapes that the server does not decode, because they would be another name.</summary>
 internal static partial class RequestPath
 {
     /// <summary>Refuses an encoded '/', which names cannot contain, and invalid UTF-8: "%ff" would be the same name as "%25ff".</summary>
@@ -24,6 +24,18 @@ internal static partial class RequestPath
         {
             throw RequestHeaders.Refuse("The path or query contains a '%' that is not followed by escaped UTF-8. Escape each name as a whole. Write '%' itself as %25.");
         }
+    }
+
+    /// <summary>A middleware that undoes <see cref="PathNames.Escape"/>. It must run before rights are checked.</summary>
+    internal static Task ReadNamesAsync(HttpContext context, RequestDelegate next)
+    {
+        var values = context.Request.RouteValues;
+        foreach (var (parameter, value) in values.ToArray())
+        {
+            if (value is string segment) values[parameter] = PathNames.Read(segment);
+        }
+
+        return next(context);
     }
 
     [GeneratedRegex("%(?![0-9A-Fa-f]{2})")]

@@ -131,7 +131,7 @@ public sealed class CommandTests(CliServer server) : IDisposable, IClassFixture<
     [InlineData(2, "Unknown command 'lokc'", "lokc")]
     [InlineData(2, "Option '--reason' is required", "lock", "break", "x")]
     [InlineData(2, "The argument JSON is not valid", "saga", "start", "place-order", "x", "{oops")]
-    [InlineData(2, "'..' cannot be a name", "lock", "get", "..")]
+    [InlineData(3, "No document '..' was found", "entity", "get", "document", "..")]
     [InlineData(2, "Unknown server 'nowhere'", "lock", "list", "--server", "nowhere")]
     [InlineData(3, "not-found", "saga", "get", "place-order", "never")]
     [InlineData(6, "Start one with 'actors dev'", "lock", "list", "--server", "http://127.0.0.1:9")]

@@ -60,7 +60,7 @@ internal sealed class ListWorkload(IReadOnlyList<HttpClient> silos, Func<bool> e
 
     private async Task CountAsync(HttpClient http)
     {
-        if (await http.TryGetAsync($"{Path}/count?prefix={Prefix}", AnswerWithin) is not { } answer) return;
+        if (await http.TryGetAsync($"/v1/entity-types/document/count?prefix={Prefix}", AnswerWithin) is not { } answer) return;
 
         _checked++;
         if (answer.Number("count") != Documents) _violations.Enqueue($"a count was {answer}, and there are {Documents}");

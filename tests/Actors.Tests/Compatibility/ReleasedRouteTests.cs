@@ -12,16 +12,21 @@ public sealed partial class ReleasedRouteTests(HttpNode node) : IClassFixture<Ht
     private const string DocumentFile = "openapi.json";
     private const string RoutesFile = "routes.txt";
 
+    // It hid the entity with the id 'count'.
+    private const string MovedCount = "/v1/entities/{type}/count";
+
     [Fact]
     public async Task The_api_keeps_what_the_last_release_documented()
     {
         var released = JsonNode.Parse(Recordings.Read(Recordings.Last, DocumentFile))!;
+        released["paths"]!.AsObject().Remove(MovedCount);
         var breaks = OpenApiComparison.FindBreaks(released, JsonNode.Parse(await ReadDocumentAsync())!);
         Recordings.AssertNoBreaks(DocumentFile, breaks.Where(found => !DeliberateBreak().IsMatch(found)));
     }
 
     [Fact]
-    public void Every_released_route_is_mapped() => Recordings.AssertKept(RoutesFile, ReadRoutes());
+    public void Every_released_route_is_mapped()
+        => Recordings.AssertKept(RoutesFile, ReadRoutes(), route => !route.EndsWith(MovedCount, StringComparison.Ordinal));
 
     [Fact]
     [Trait("Category", "Record")]

@@ -88,7 +88,7 @@ public sealed class EntityEndpointTests(EntityHost host) : IClassFixture<EntityH
         }
 
         Assert.Equal(["list-0", "list-1", "list-2", "list-3", "list-4"], ids);
-        var count = await JsonAsync(await SendAsync(HttpMethod.Get, "/v1/entities/document/count?prefix=list-"));
+        var count = await JsonAsync(await SendAsync(HttpMethod.Get, "/v1/entity-types/document/count?prefix=list-"));
         Assert.Equal(5, count.GetProperty("count").GetInt64());
     }
 
@@ -119,7 +119,7 @@ public sealed class EntityEndpointTests(EntityHost host) : IClassFixture<EntityH
     {
         { "GET", "/v1/entities/nonsense/1", null, 404, "unknown-entity-type" },
         { "GET", "/v1/entities/nonsense", null, 404, "unknown-entity-type" },
-        { "GET", "/v1/entities/nonsense/count", null, 404, "unknown-entity-type" },
+        { "GET", "/v1/entity-types/nonsense/count", null, 404, "unknown-entity-type" },
         { "GET", "/v1/entities/No%20Type/1", null, 400, "invalid-key" },
         { "GET", "/v1/entities/stock/a%01b", null, 400, "invalid-key" },
         { "GET", "/v1/entities/stock?limit=0", null, 400, "invalid-request" },

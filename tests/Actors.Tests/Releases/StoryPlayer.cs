@@ -35,7 +35,7 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
         {
             var step = written with
             {
-                Send = Fill(written.Send),
+                Send = ToCurrentRoute(Fill(written.Send)),
                 Headers = written.Headers?.ToDictionary(header => header.Key, header => Fill(header.Value)),
                 Body = FillNumber(written.Body),
             };
@@ -60,6 +60,10 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
 
         return null;
     }
+
+    // Recordings are never edited, and those up to 0.7.0 have the earlier route of the count.
+    private static string ToCurrentRoute(string request)
+        => request.Replace("/v1/entities/document/count?", "/v1/entity-types/document/count?", StringComparison.Ordinal);
 
     // On a busy machine, a silo can run out of time for a read.
     private static bool MayChange(StoryStep step, string difference)

@@ -210,7 +210,7 @@ public sealed class IndexBuildTests(SharedPostgres postgres)
         Assert.Equal(ActorsErrorCode.QueryIncomplete, incomplete.Code);
         Assert.Equal(
             """{"count":0,"unreadable":["newer"]}""",
-            await host.Http.GetStringAsync("/v1/entities/show/count?where=price=0&prefix=n", Cancel));
+            await host.Http.GetStringAsync("/v1/entity-types/show/count?where=price=0&prefix=n", Cancel));
 
         // As if the next build could read it.
         await store.Copy.QueryAsync("""update record set state = '{"version":1,"state":{"price":0}}' where key = 'misfit'""");

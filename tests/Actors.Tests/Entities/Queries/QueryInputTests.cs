@@ -136,7 +136,7 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     [InlineData("day > 2026-01-01 and venue.name = x", null, "[Indexed(\"Venue.Name\", nameof(ShowState.Day))]")]
     public async Task A_query_without_an_index_is_refused_with_the_declaration(string where, string? orderBy, string declaration)
     {
-        var (status, problem) = await _node.SendAsync($"GET entities/show/count?{Parameters(where, orderBy)}");
+        var (status, problem) = await _node.SendAsync($"GET entity-types/show/count?{Parameters(where, orderBy)}");
 
         Assert.Equal((400, "index-missing", declaration), (status, (string?)problem!["code"], (string?)problem["declaration"]));
     }
@@ -197,9 +197,9 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
 
         Assert.Equal("us-1", Ids(page));
         Assert.Equal("***", (string?)page["items"]![0]!["state"]!["venue"]!["doorCode"]);
-        Assert.Equal(1, (int)(await _node.OkAsync("GET entities/show/count?where=price>=0&prefix=us-", token: token))["count"]!);
+        Assert.Equal(1, (int)(await _node.OkAsync("GET entity-types/show/count?where=price>=0&prefix=us-", token: token))["count"]!);
         Assert.Equal(403, (await _node.SendAsync("GET entities/show?orderBy=price", token: token)).Status);
-        Assert.Equal(403, (await _node.SendAsync("GET entities/show/count?where=price>=0", token: token)).Status);
+        Assert.Equal(403, (await _node.SendAsync("GET entity-types/show/count?where=price>=0", token: token)).Status);
     }
 
     [Theory]
@@ -210,8 +210,8 @@ public sealed class QueryInputTests(QueryInputTests.Node fixture) : IClassFixtur
     {
         var token = await _node.TokenAsync("watcher", "entities:see:*");
 
-        Assert.Equal(200, (await _node.SendAsync("GET entities/show/count", token: token)).Status);
-        Assert.Equal(403, (await _node.SendAsync($"GET entities/show/count?{parameter}=price=1", token: token)).Status);
+        Assert.Equal(200, (await _node.SendAsync("GET entity-types/show/count", token: token)).Status);
+        Assert.Equal(403, (await _node.SendAsync($"GET entity-types/show/count?{parameter}=price=1", token: token)).Status);
     }
 
     [Fact]
