@@ -82,7 +82,10 @@ internal sealed class PostgresFeed(GuardedSource source, ServerGuard guard, Meta
         cancellationToken,
         FeedOrder.Settle(),
         Sql.Command(
-            $"select txid, position, id from actors.event where {FeedOrder.Settled} and at < to_timestamp($1 / 1000000.0) order by txid desc, position desc limit 1",
+            $"""
+            select txid, position, id from actors.event where {FeedOrder.Settled} and at < to_timestamp($1 / 1000000.0)
+            order by txid desc, position desc limit 1
+            """,
             Sql.Long((start.Since - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond)),
         Sql.Command(Floor));
 

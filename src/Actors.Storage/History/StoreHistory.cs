@@ -43,7 +43,8 @@ internal sealed class StoreHistory
         var end = await _feed.EndsAsync(cancellationToken).ConfigureAwait(false);
         if (query.ToStorable() is not { } storable) return end;
 
-        var merge = await MergeAsync(end, (finder, through) => finder.FindAsync(storable, through, new SearchLimits(count), cancellationToken))
+        var limits = new SearchLimits(count);
+        var merge = await MergeAsync(end, (finder, through) => finder.FindAsync(storable, through, limits, cancellationToken))
             .ConfigureAwait(false);
         Dictionary<string, FeedPosition> oldest = [];
         for (var i = 0; i < count && merge.TakeNext() is { } next; i++) oldest[next.Database] = next.Place.Position;
