@@ -23,7 +23,10 @@ internal static class OutboxEndpoints
     private static async Task<Ok<OutboxListBody>> ListAsync(HttpContext http, ActorsClient actors)
     {
         var outboxes = await actors.Outboxes.ListAsync(http.RequestAborted).ConfigureAwait(false);
-        return TypedResults.Ok(new OutboxListBody([.. outboxes.Select(outbox => Of(outbox, Caller.Of(http)))]));
+        var caller = Caller.Of(http);
+        var seesAll = Caller.Can(http, Verb.See);
+        var seen = outboxes.Where(outbox => seesAll || caller.Can(new Need(Need.Outboxes, Verb.See, outbox.Name, IsPrefix: false)));
+        return TypedResults.Ok(new OutboxListBody([.. seen.Select(outbox => Of(outbox, caller))]));
     }
 
     private static async Task<NoContent> ActAsync(

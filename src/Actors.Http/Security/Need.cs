@@ -168,7 +168,7 @@ internal sealed record Need(string Area, Verb Verb, string Names, bool IsPrefix)
         ["PutSubscription"] = One(Right.All, Verb.Write),
 
         // The list is a part of what needs attention, like the overview. The endpoint checks who may read the errors' texts.
-        ["ListOutboxes"] = One(Cluster, Verb.See),
+        ["ListOutboxes"] = Narrowing(One(Cluster, Verb.See), Outboxes),
         ["ActOnOutboxMessage"] = One(Outboxes, Verb.Operate, "name"),
 
         ["FollowEvents"] = request => Events(request, request.Query["prefix"].ToString(), isPrefix: true),

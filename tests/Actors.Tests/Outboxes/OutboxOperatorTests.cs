@@ -22,7 +22,7 @@ public sealed class OutboxOperatorTests(OutboxNode node) : IClassFixture<OutboxN
     public async Task A_failed_message_is_listed_without_its_body_and_its_error_only_for_readers()
     {
         var watcher = await node.Api.TokenAsync("wanda", "cluster:see:*", "outboxes:operate:*");
-        var reader = await node.Api.TokenAsync("rita", "cluster:see:*", $"outboxes:read:{OutboxNode.Name}");
+        var reader = await node.Api.TokenAsync("rita", $"outboxes:read:{OutboxNode.Name}");
         var stranger = await node.Api.TokenAsync("sam", "locks:see:*");
         var id = await node.FailAsync("listed");
 
@@ -31,6 +31,7 @@ public sealed class OutboxOperatorTests(OutboxNode node) : IClassFixture<OutboxN
         Assert.Equal(("append", "closed", null), ((string?)seen!["name"], (string?)seen["code"], seen["detail"]));
         Assert.Contains("The journal is closed.", $"{read!["detail"]}", StringComparison.Ordinal);
         Assert.DoesNotContain("private body", read.Root.ToJsonString(), StringComparison.Ordinal);
+        Assert.Null(await node.FindOutboxAsync(token: await node.Api.TokenAsync("otto", "outboxes:operate:other")));
         Assert.Equal(403, (await node.Api.SendAsync("GET outboxes", token: stranger)).Status);
         Assert.Equal(403, (await node.Api.SendAsync($"{Messages}/{id}/actions/drop", token: reader)).Status);
         await node.Api.OkAsync($"{Messages}/{id}/actions/drop");
