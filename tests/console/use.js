@@ -127,10 +127,11 @@ test('Any name is shown, linked and copied as it is', async t => {
   const page = await open(t, '/entities');
   const opens = name => page.waitForFunction(expected => document.querySelector('.details h1')?.textContent === expected, name);
   for (const name of Object.values(names)) {
-    const { status, body } = await call('PUT', `/v1/entities/document/${encodeURIComponent(name)}`, { [name]: name }, { 'If-None-Match': '*' });
+    const segment = name === '..' ? '%1B..' : encodeURIComponent(name);
+    const { status, body } = await call('PUT', `/v1/entities/document/${segment}`, { [name]: name }, { 'If-None-Match': '*' });
     assert.equal(status, 201, JSON.stringify(body));
     const metadata = { [name.slice(0, 60)]: name.slice(0, 60) };
-    await call('POST', `/v1/locks/${encodeURIComponent(name)}/leases`, { owner: name.slice(0, 100), ttlSeconds: 600, metadata });
+    await call('POST', `/v1/locks/${segment}/leases`, { owner: name.slice(0, 100), ttlSeconds: 600, metadata });
     await go(page, '/entities');
     await page.getByRole('link', { name, exact: true }).click();
     await opens(name);

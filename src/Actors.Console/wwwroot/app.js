@@ -1,6 +1,6 @@
 import { ActionDialog } from './components/action-dialog.js';
 import { Outage, Problem } from './components/feedback.js';
-import { useFindings } from './components/findings.js';
+import { useDatabaseDown, useFindings } from './components/findings.js';
 import { Help } from './components/help.js';
 import { Icon, IconButton } from './components/icons.js';
 import { Notification } from './components/notification.js';
@@ -57,6 +57,7 @@ function Frame() {
   const listed = pagesFor(useRights());
   const overview = useOverview().data;
   const problems = useFindings().findings.filter(finding => finding.severity === 'problem').length;
+  const databaseDown = useDatabaseDown();
   const alerts = {
     sagas: { count: overview?.sagas.stuck ?? 0, status: 'stuck' },
     jobs: { count: overview?.jobs?.failed ?? 0, status: 'failed' },
@@ -92,7 +93,7 @@ function Frame() {
         <${PageLink} key=${name} name=${name} isCurrent=${name === page} ...${alerts[name]} />`)}</ul>
       <${Connection} />
     </nav>
-    <main ref=${main} tabindex="-1"><${Outage} /><div class=${`on-${page}`}>${Page
+    <main ref=${main} tabindex="-1"><${Outage} finding=${databaseDown} /><div class=${`on-${page}`}>${Page
       ? html`<${Boundary}><${Page} /><//>`
       : html`<div class="empty"><h1>Page not found</h1><p><a href=${link('overview')}>Go to the overview</a></p></div>`}</div></main>
     <${Search} /><${Help} />`;
@@ -127,7 +128,7 @@ function Connection() {
   const isOpen = useObservable(isLive);
   const isStreaming = useObservable(turn) === 'stream';
   const name = useData(useRefusal('cluster:see:*') ? null : '/v1/cluster', 10).data?.clusterId;
-  const isStoreDown = useFindings().findings.some(finding => finding.code === 'database-down');
+  const isStoreDown = Boolean(useDatabaseDown());
   const otherTheme = useObservable(theme) === 'dark' ? 'Light theme' : 'Dark theme';
   let state = isOpen && isStreaming ? 'live' : 'connected';
   if (isOutdated || isStoreDown) state = 'disrupted';

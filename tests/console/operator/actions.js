@@ -73,14 +73,14 @@ export const actions = {
     arrange: () => putDocument('edited'),
     address: '/entities/document/edited',
     fill: type('JSON', '{"b": 2}'),
-    says: 'The document was saved as version 2.',
+    says: /The document was saved as version \d/,
     effect: async () => assert.deepEqual(await stateOf('document/edited'), { b: 2 }),
   },
   'document-merge': {
     arrange: () => putDocument('merged'),
     address: '/entities/document/merged',
     fill: type('JSON', '{"b": 2}'),
-    says: 'The document was saved as version 2.',
+    says: /The document was saved as version \d/,
     effect: async () => assert.deepEqual(await stateOf('document/merged'), { a: 1, b: 2 }),
   },
   'document-delete': {

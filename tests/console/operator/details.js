@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { guardedUrl, output, sees } from '../browser.js';
+import { guardedUrl, output, sees, url } from '../browser.js';
 import { signInWith, visit } from './session.js';
 import * as shop from './shop.js';
 import { filesWith } from './sources.js';
@@ -92,13 +92,16 @@ test('What is deleted leaves every page, with its actions', async t => {
 test('Without its database every page says that it is old, and without its token it shows nothing', async t => {
   const token = await signInWith(t, ['*:read:*']);
   const tabs = await openAll(t, 'kept');
-  const [overview, cluster] = [await visit(t, '/'), await visit(t, '/cluster')];
+  const cluster = await visit(t, '/cluster');
+
+  // The other tabs use up the connections to the first silo while its requests hang.
+  const overview = await visit(t, '/', { server: url });
   await sees(overview, 'main h1', 'attention');
   await sees(cluster, '.fault', 'up');
 
   await fetch(`${guardedUrl}/test/database/stop`, { method: 'POST' });
   try {
-    await sees(overview, 'main', /is down|state is unknown/);
+    await sees(overview, 'main', 'is down');
     await sees(cluster, '.fault', /down|unknown/);
     for (const { page } of tabs) {
       await sees(page, '.outage', 'This page shows the state at');

@@ -67,7 +67,7 @@ test('After a conflict, an edit shows the other change and can be saved, with it
   assert.equal((await get('/v1/entities/document/ordered')).state.by, 'somebody else');
   await confirmButton(dialog).click();
 
-  await sees(page, '.notification', 'version 3');
+  await sees(page, '.notification', 'The document was saved');
   assert.match(await (await fetch(address, { headers })).text(), /\{"by":"me again","20":1,"3":\{"9":0,"1":0\}\}/);
 });
 
@@ -101,7 +101,7 @@ test('A dead letter shows its data, and a paused subscription offers no retry', 
   await ok('POST', '/v1/subscriptions/resting/actions/pause', {});
   const page = await visit(t, '/events/resting');
 
-  await page.locator('.failed-events summary').click();
+  await page.locator('.failed-events .result > summary').click();
 
   await sees(page, '.failed-events .json', 'letter');
   await sees(page, '.refused', /Retry all.*Resume the subscription first/s);

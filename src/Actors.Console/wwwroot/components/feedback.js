@@ -10,12 +10,15 @@ export const Problem = ({ problem }) => problem && html`<div class="problem" rol
   ${problem.traceId && html`<small>${problem.code ? `Code ${problem.code}, trace id` : 'Trace id'} <code>${problem.traceId}</code></small>`}
 </div>`;
 
-/** Says above every page that some of its data is old or missing. */
-export function Outage() {
+/**
+ * Says above every page that some of its data is old or missing.
+ * @param {{ finding?: { cause: string } }} props What the server knows about the cause.
+ */
+export function Outage({ finding }) {
   const { cause, oldSince } = useObservable(outage) ?? {};
   return cause && html`<div class="outage" role="alert">
     <strong>${oldSince ? html`This page shows the state at <${Time} at=${oldSince} />.` : 'This page is incomplete.'}</strong>
-    ${' '}${cause.title} <span>${cause.detail}</span></div>`;
+    ${' '}${finding ? `${finding.cause}.` : html`${cause.title} <span>${cause.detail}</span>`}</div>`;
 }
 
 /**

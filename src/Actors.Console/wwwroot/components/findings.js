@@ -34,6 +34,9 @@ export function useFindings() {
   return { view, findings: /** @type {Finding[]} */ (view.data?.items ?? []) };
 }
 
+/** Returns the finding that a database is down, if there is one. */
+export const useDatabaseDown = () => useFindings().findings.find(finding => finding.code === 'database-down');
+
 /** @param {Subject} subject */
 function addressOf({ kind, name, id, filter }) {
   const [page, typedPage] = [pages.get(kind), typedPages.get(kind)];

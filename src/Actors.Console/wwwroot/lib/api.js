@@ -56,14 +56,15 @@ function loginOf(headers) {
  * Sends a request and reads the response, which has either data or a problem. The problem's status is 0 if there was no response.
  * @param {string} method
  * @param {string} path
- * @param {{ headers?: Record<string, string>, body?: unknown, seconds: number }} options How long to wait, among others.
+ * @param {{ headers?: Record<string, string>, body?: unknown, seconds: number, signal?: AbortSignal }} options How long to wait, among others.
  * @returns {Promise<Answer>}
  */
-export async function request(method, path, { headers, body, seconds }) {
+export async function request(method, path, { headers, body, seconds, signal }) {
   let response, text;
   try {
     const json = body === undefined ? undefined : writeJson(body);
-    response = await send(path, { method, headers, body: json, signal: AbortSignal.timeout(seconds * 1000) });
+    const ends = [AbortSignal.timeout(seconds * 1000), signal].filter(Boolean);
+    response = await send(path, { method, headers, body: json, signal: AbortSignal.any(ends) });
     text = await response.text();
   } catch {
     return disconnected();

@@ -15,8 +15,14 @@ const refreshInterval = 300;
 /** How late an answer may be before the data counts as old. */
 const lateAfter = 5000;
 
-/** A count or a search of the history can read many rows. So it rests ten times as long as it took, whatever asks for it sooner. */
-const scans = { paths: /\/(count|events\/history)(\?|$)/, factor: 10, restMax: 60_000 };
+/**
+ * Over HTTP/1.1, a browser has six connections, and requests hang while a database is down. One is for the stream, and one stays free for
+ * the findings, which tell what is wrong.
+ */
+const requests = { max: 4, exempt: '/v1/findings', running: 0 };
+
+/** A count by a tag or a code reads each match. So a count rests ten times as long as it took, whatever asks for it sooner. */
+const counts = { paths: /^\/v1\/(jobs|sagas)\/count/, factor: 10, restMax: 60_000 };
 
 /** @typedef {import('./api.js').Problem} Problem */
 /**
@@ -54,6 +60,7 @@ class Resource {
   due = 0;
   restsUntil = 0;
   isBusy = false;
+  forgotten = new AbortController();
   text = '';
   etag = '';
 
@@ -64,7 +71,8 @@ class Resource {
   update() {
     const now = Date.now();
     if (this.view.state === 'current' && now > this.currentUntil) this.outdate(late);
-    if (!this.isBusy && now >= Math.max(this.due, this.restsUntil)) this.load();
+    const isDue = !this.isBusy && now >= Math.max(this.due, this.restsUntil);
+    if (isDue && (requests.running < requests.max || this.path === requests.exempt)) this.load();
   }
 
   async load() {
@@ -73,12 +81,21 @@ class Resource {
     const startedAt = Date.now();
     const headers = this.etag ? { 'If-None-Match': this.etag } : {};
     // Longer than the server's call timeout, so that its own error tells what is wrong.
-    const response = await request('GET', this.path, { headers, seconds: 30 });
+    const response = await this.send({ headers, seconds: 30, signal: this.forgotten.signal });
     this.isBusy = false;
     this.loadedAt = Date.now();
     this.due = Math.min(this.due, this.loadedAt + this.intervalAfter(response.status));
     if (response.problem) this.fail(response.status, response.problem);
     else this.confirm(response, this.loadedAt - startedAt);
+    updateAll();
+  }
+
+  async send(options) {
+    const weight = this.path === requests.exempt ? 0 : 1;
+    requests.running += weight;
+    const response = await request('GET', this.path, options);
+    requests.running -= weight;
+    return response;
   }
 
   intervalAfter(status) {
@@ -92,9 +109,9 @@ class Resource {
    * @param {number} took
    */
   confirm({ status, data, text, etag }, took) {
-    if (scans.paths.test(this.path)) this.restsUntil = this.loadedAt + Math.min(took * scans.factor, scans.restMax);
+    if (counts.paths.test(this.path)) this.restsUntil = this.loadedAt + Math.min(took * counts.factor, counts.restMax);
     this.confirmedAt = this.loadedAt;
-    this.currentUntil = Math.max(this.due, this.restsUntil) + took + lateAfter;
+    this.currentUntil = Math.max(this.loadedAt, this.due, this.restsUntil) + took + lateAfter;
     if (status !== 304 && text !== this.text) {
       [this.text, this.etag] = [text, etag];
       this.show({ state: 'current', data });
@@ -137,14 +154,22 @@ function reportOutage() {
   if (cause?.title !== shown?.cause?.title || oldSince !== shown?.oldSince) outage.set(cause && { cause, oldSince });
 }
 
+/** The one that has waited longest comes first, so that slow requests cannot keep it from its turn. */
+function updateAll() {
+  if (document.hidden) return;
+  const used = [...resources.values()].filter(resource => resource.users.size > 0);
+  for (const resource of used.sort((one, other) => one.loadedAt - other.loadedAt)) resource.update();
+}
+
 // Nothing is kept for a later visit, because it could be gone or forbidden by then.
 setInterval(() => {
-  if (document.hidden) return;
   for (const [path, resource] of resources) {
-    if (resource.users.size > 0) resource.update();
-    else resources.delete(path);
+    if (resource.users.size > 0) continue;
+    resource.forgotten.abort();
+    resources.delete(path);
   }
 
+  updateAll();
   reportOutage();
 }, 50);
 
