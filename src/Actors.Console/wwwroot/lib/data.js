@@ -84,7 +84,7 @@ class Resource {
     const response = await this.send({ headers, seconds: 30, signal: this.forgotten.signal });
     this.isBusy = false;
     this.loadedAt = Date.now();
-    this.due = Math.min(this.due, this.loadedAt + this.intervalAfter(response.status));
+    this.due = Math.min(this.due, this.loadedAt + this.intervalAfter(response));
     if (response.problem) this.fail(response.status, response.problem);
     else this.confirm(response, this.loadedAt - startedAt);
     updateAll();
@@ -98,10 +98,10 @@ class Resource {
     return response;
   }
 
-  intervalAfter(status) {
+  intervalAfter({ status, problem }) {
     if (status === 401 || status === 403) return refusedAfter;
     const interval = Math.min(...this.users.values(), 60) * 1000;
-    return isTransient(status) ? retryAfter : interval;
+    return problem && isTransient(status) ? retryAfter : interval;
   }
 
   /**

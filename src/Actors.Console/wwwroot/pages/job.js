@@ -43,6 +43,7 @@ export function Job({ name, id }) {
   const refusal = useRefusal(`sagas:read:${name}/${id}`);
   if (!job) return html`<${NoDetails} kind=${`Job ${name}`} name=${id} view=${view} />`;
   const isFinal = finalStatuses.includes(job.status);
+  const repeatsCancellation = job.cancellation && job.error?.code === 'cancelled';
   const time = (/** @type {string | undefined} */ at) => at && html`<${Time} at=${at} />`;
   const facts = {
     Key: job.key,
@@ -58,7 +59,7 @@ export function Job({ name, id }) {
       status=${html`<${JobStatus} status=${job.status} />`}>${!isFinal && html`<${JobActions} path=${path} job=${job} />`}<//>
     ${job.tags && html`<p class="tags">${job.tags.map((/** @type {string} */ tag) => html`
       <a key=${tag} href=${link('jobs', [], { tag })}>${tag}</a>`)}</p>`}
-    ${job.error && !(job.cancellation && job.error.code === 'cancelled') && html`<p class=${`error is-${job.status === 'failed' ? 'attention' : 'waiting'}`}>
+    ${job.error && !repeatsCancellation && html`<p class=${`error is-${job.status === 'failed' ? 'attention' : 'waiting'}`}>
       <b>${job.error.code}</b> ${job.error.detail}</p>`}
     ${job.cancellation && html`<${Cancellation} ...${job.cancellation} />`}
     ${job.progress && html`<p class="job-progress"><progress aria-label="Progress" max="100" value=${job.progress.percent}></progress>
