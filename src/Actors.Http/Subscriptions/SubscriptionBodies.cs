@@ -206,7 +206,7 @@ internal static class SubscriptionBodies
     {
         /// <summary>
         /// The event's data, with '***' instead of secrets. Only when one subscription is read, with the right to read the event. Left out
-        /// if the event is no longer kept, or earlier ones have 4 MB.
+        /// if the event is no longer kept, or earlier ones have 4 MB or have taken 5 s to read.
         /// </summary>
         public JsonElement? Data { get; init; }
     }

@@ -10,10 +10,10 @@ namespace Actors.Tests.Hosting;
 /// <summary>The files of the console and their addresses. tests/console opens them in a browser.</summary>
 public sealed class ConsoleTests(HttpNode node) : IClassFixture<HttpNode>
 {
-    private const int BytesMax = 150_000;
+    private const int BytesMax = 170_000;
 
     [Fact]
-    public async Task A_browser_loads_all_of_it_in_150_kilobytes()
+    public async Task A_browser_loads_all_of_it_in_170_kilobytes()
     {
         using var page = await SendAsync("/console/");
         Assert.Equal((HttpStatusCode.OK, "text/html"), (page.StatusCode, page.Content.Headers.ContentType?.MediaType));

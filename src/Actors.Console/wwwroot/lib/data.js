@@ -98,6 +98,7 @@ class Resource {
     return response;
   }
 
+  /** @param {import('./api.js').Answer} answer */
   intervalAfter({ status, problem }) {
     if (status === 401 || status === 403) return refusedAfter;
     const interval = Math.min(...this.users.values(), 60) * 1000;
