@@ -42,8 +42,10 @@ internal sealed class KeptSecrets
         var isUnchanged = edited.Select((item, index) => index < shown.Length && JsonElement.DeepEquals(Shown(item), shown[index]))
             .ToArray();
 
-        // A new order changes at least two places.
-        if (stored.Length == edited.Length && isUnchanged.Count(same => !same) <= 1) return stored;
+        // A new order changes at least two places. A changed item that looks like another one can be a copy of that.
+        var changed = edited.Where((_, index) => !isUnchanged[index]).Select(Shown).ToList();
+        var isOneEdit = changed is [var only] && !shown.Any(item => JsonElement.DeepEquals(item, only));
+        if (stored.Length == edited.Length && (changed.Count == 0 || isOneEdit)) return stored;
 
         // Of items that look the same, any one can have been removed, or have moved to this place.
         var looks = shown.CountBy(item => item.GetRawText()).ToDictionary();

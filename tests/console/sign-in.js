@@ -70,7 +70,7 @@ test('Actions that a user may not carry out are disabled, and name the right tha
 
 test('A user with few rights sees where they apply', { skip }, async t => {
   const { page } = await openAs(t, ['locks:operate:report:*', 'sagas:operate:*'], '/locks');
-  await sees(page, '.problem', "It needs the right 'locks:see:*'");
+  await sees(page, 'main', "It needs the right 'locks:see:*'");
   await sees(page, 'main', 'You have rights for report:*');
   assert.deepEqual((await page.locator('nav li').allInnerTexts()).map(text => text.split('\n')[0].trim()), ['Locks', 'Sagas', 'Jobs']);
   await page.screenshot({ path: `${output}/few-rights.png` });

@@ -37,6 +37,10 @@ internal sealed record PurgeRequest
     /// <summary>With <see cref="Sagas"/>: those that have ended after this time are left, and count as unfinished.</summary>
     [Id(4), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? EndedBy { get; init; }
+
+    /// <summary>For a dry run: it is refused as the purge would be, and otherwise does nothing.</summary>
+    [Id(5), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyChecks { get; init; }
 }
 
 /// <summary>The record of an entity or a saga.</summary>

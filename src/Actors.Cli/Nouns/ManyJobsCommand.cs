@@ -40,10 +40,9 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
 
     internal static Command CancelAll(GlobalOptions global)
     {
-        var status = new Part(Place.Query, "status", "Only jobs with this status.")
+        var status = new Part(Place.Query, "status", "Only jobs with this status. Required without --due.")
         {
             Words = ["scheduled", "running", "retrying", "failed"],
-            Required = true,
         };
         return new ManyJobsCommand(global, "cancel", "Cancelled", status).Create("Cancels all jobs that match. That cannot be undone.");
     }
@@ -59,7 +58,7 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
 
     private async Task<int> CountAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var request = Filter(parsed, new ApiRequest(HttpMethod.Get, "/jobs/count")).With("status", parsed.GetValue(_status) ?? "failed")
+        var request = Filter(parsed, new ApiRequest(HttpMethod.Get, "/jobs/count")).With("status", StatusOf(parsed))
             .With("asOf", parsed.GetValue(_asOf.Option));
         var answer = (await global.Client(parsed).SendAsync(request, cancellationToken).ConfigureAwait(false)).With("count");
         var printer = new Printer(global.Json(parsed));
@@ -109,6 +108,13 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
         return await _asOf.ReadAsync(parsed, global.Client(parsed), count, cancellationToken).ConfigureAwait(false);
     }
 
+    private string? StatusOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(_status) is { } chosen) return chosen;
+        if (verb == "retry") return "failed";
+        return FilterOf(parsed, "due") is null ? throw new UsageException("Add --status or --due, to say which jobs to cancel.") : null;
+    }
+
     private string? FilterOf(ParseResult parsed, string name) => parsed.GetValue(_filters.Single(pair => pair.Part.Option == name).Option);
 
     private ApiRequest RequestOf(ParseResult parsed)
@@ -122,7 +128,7 @@ internal sealed class ManyJobsCommand(GlobalOptions global, string verb, string 
 
         JsonObject body = parsed.GetValue(_reason) is { } reason ? new() { ["reason"] = reason } : [];
         if (!hasFilter && verb == "cancel") body["all"] = true;
-        return Filter(parsed, new ApiRequest(HttpMethod.Post, $"/jobs/actions/{verb}", body)).With("status", parsed.GetValue(_status));
+        return Filter(parsed, new ApiRequest(HttpMethod.Post, $"/jobs/actions/{verb}", body)).With("status", StatusOf(parsed));
     }
 
     private ApiRequest Filter(ParseResult parsed, ApiRequest request)

@@ -72,16 +72,7 @@ public static class PurgeExtensions
     {
         ArgumentNullException.ThrowIfNull(sagas);
         ArgumentNullException.ThrowIfNull(filter);
-        if (filter.RefuseEmptyPrefix() is { } empty) return Task.FromException<PurgeResult>(new ActorsException(empty));
-        var conditions = filter with
-        {
-            Prefix = filter.Prefix ?? "",
-            Statuses = filter.Statuses.IsDefault ? [] : filter.Statuses,
-            Cursor = null,
-            Order = null,
-            AsOf = null,
-        };
-        return RunAsync(sagas.Calls, new PurgeRequest { Sagas = conditions, EndedBy = filter.AsOf }, options, cancellationToken);
+        return RunAsync(sagas, filter, onlyChecks: false, options, cancellationToken);
     }
 
     /// <summary>
@@ -105,6 +96,26 @@ public static class PurgeExtensions
         ArgumentNullException.ThrowIfNull(tag);
         if (CallingWork.RefusePurge(tag) is { } own) return Task.FromException<PurgeResult>(new ActorsException(own));
         return RunAsync(actors.Entities.Calls, new PurgeRequest { Tag = tag }, options, cancellationToken);
+    }
+
+    /// <summary>Throws what a purge with this filter would be refused with.</summary>
+    internal static Task CheckPurgeAsync(this SagaClient sagas, ListSagas filter, CancellationToken cancellationToken)
+        => RunAsync(sagas, filter, onlyChecks: true, options: null, cancellationToken);
+
+    private static Task<PurgeResult> RunAsync(
+        SagaClient sagas, ListSagas filter, bool onlyChecks, PurgeOptions? options, CancellationToken cancellationToken)
+    {
+        if (filter.RefuseEmptyPrefix() is { } empty) return Task.FromException<PurgeResult>(new ActorsException(empty));
+        var conditions = filter with
+        {
+            Prefix = filter.Prefix ?? "",
+            Statuses = filter.Statuses.IsDefault ? [] : filter.Statuses,
+            Cursor = null,
+            Order = null,
+            AsOf = null,
+        };
+        var request = new PurgeRequest { Sagas = conditions, EndedBy = filter.AsOf, OnlyChecks = onlyChecks };
+        return RunAsync(sagas.Calls, request, options, cancellationToken);
     }
 
     private static async Task<PurgeResult> RunAsync(

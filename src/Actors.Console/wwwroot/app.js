@@ -109,6 +109,8 @@ function Boundary({ children }) {
   return error ? html`<${Problem} problem=${{ title: 'The console cannot show this page.', detail: String(error) }} />` : children;
 }
 
+const compact = new Intl.NumberFormat('en', { notation: 'compact' });
+
 const Logo = () => html`<svg viewBox="0 0 34 12" aria-hidden="true">
   <rect x="1" y="1" width="10" height="10" rx="1" /><rect x="14" y="2" width="8" height="8" rx=".6" /><rect x="25" y="2" width="8" height="8" rx=".6" />
 </svg>`;
@@ -118,7 +120,7 @@ function PageLink({ name, isCurrent, count = 0, status = '' }) {
   const hasOnlySubscriptions = useRefusal('*:read:*', true) && name === 'events';
   return html`<li><a href=${link(name, [], count > 0 ? { status } : {})} aria-current=${isCurrent ? 'page' : undefined}>
     <${Icon} name=${name} /><span>${hasOnlySubscriptions ? 'Subscriptions' : capitalize(name)}</span>
-    ${count > 0 && html`<em title=${`${capitalize(status)} ${name}`}>${count}<span class="hidden"> ${status}</span></em>`}
+    ${count > 0 && html`<em title=${`${capitalize(status)} ${name}`}>${compact.format(count)}<span class="hidden"> ${status}</span></em>`}
   </a></li>`;
 }
 

@@ -1,4 +1,3 @@
-using Actors.Requests;
 using Actors.Sagas;
 
 namespace Actors.Erasure;
@@ -17,19 +16,18 @@ internal sealed class PurgePreview(SagaClient sagas, DateTimeOffset asOf)
     private long _purged;
     private long _unfinished;
 
-    /// <exception cref="ActorsException">A list has failed.</exception>
-    /// <exception cref="RefusedException">A purge would refuse the filter.</exception>
+    /// <exception cref="ActorsException">A purge would refuse the filter, or a list has failed.</exception>
     internal async Task<PurgeResult> CountAsync(ListSagas filter, CancellationToken cancellationToken)
     {
-        var refusal = filter.RefuseEmptyPrefix() ?? PurgeRules.Validate(new PurgeRequest { Sagas = filter });
-        if (refusal is not null) throw new RefusedException(refusal);
+        await sagas.CheckPurgeAsync(filter, cancellationToken).ConfigureAwait(false);
+        var ends = new CountedEnds(asOf, async request => (await sagas.ListAsync(request, cancellationToken).ConfigureAwait(false)).Items);
 
-        await VisitAsync(filter with { AsOf = null }, _ => true, cancellationToken).ConfigureAwait(false);
+        await VisitAsync(filter with { AsOf = null }, _ => true, ends, cancellationToken).ConfigureAwait(false);
         while (_parents.TryPop(out var parent))
         {
             // Any caller can give its saga the tag.
             var children = new ListSagas { Tag = parent.ChildTag };
-            await VisitAsync(children, child => IsChildOf(parent, child), cancellationToken).ConfigureAwait(false);
+            await VisitAsync(children, child => IsChildOf(parent, child), ends, cancellationToken).ConfigureAwait(false);
         }
 
         return new PurgeResult(_purged, _unfinished);
@@ -38,24 +36,24 @@ internal sealed class PurgePreview(SagaClient sagas, DateTimeOffset asOf)
     private static bool IsChildOf(SagaDescription parent, SagaDescription child)
         => child.Parent is { } own && own.Definition == parent.Definition && own.Id == parent.Id;
 
-    private async Task VisitAsync(ListSagas filter, Func<SagaDescription, bool> counts, CancellationToken cancellationToken)
+    private async Task VisitAsync(ListSagas filter, Func<SagaDescription, bool> counts, CountedEnds ends, CancellationToken cancellationToken)
     {
         string? cursor = null;
         do
         {
             var request = filter with { Limit = PageSize, Cursor = cursor, IsSummary = true };
             var page = await sagas.ListAsync(request, cancellationToken).ConfigureAwait(false);
-            foreach (var saga in page.Items.Where(counts)) Add(saga);
+            foreach (var saga in page.Items.Where(counts)) Add(saga, await ends.HadEndedAsync(saga).ConfigureAwait(false));
             cursor = page.NextCursor;
         }
         while (cursor is not null);
     }
 
-    private void Add(SagaDescription saga)
+    private void Add(SagaDescription saga, bool hadEnded)
     {
         if (saga.IsPurged) return;
         if (saga.Parent is not null && !_children.Add((saga.Definition, saga.Id))) return;
-        if (!saga.IsFinal || PurgeRules.HasEndedAfter(saga, asOf))
+        if (!hadEnded)
         {
             _unfinished++;
             return;

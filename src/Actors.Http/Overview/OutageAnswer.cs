@@ -17,9 +17,9 @@ internal static class OutageAnswer
         FindingCode.DatabaseDown,
         new FindingSubject(SubjectKind.Store),
         "The store is down",
-        "Check the databases and the silos. The owner's token needs no store, and shows more: actors doctor")
+        "Check the databases and the silos. With the owner's token, the command shows more: actors doctor")
     {
-        Detail = "No silo with a working store responds. So your token cannot be checked, and nothing else is shown.",
+        Detail = "No silo with a working store responds. So your token or sign-in cannot be checked, and nothing else is shown.",
     };
 
     /// <summary>Whether the check of the caller waits for a store that does not respond.</summary>

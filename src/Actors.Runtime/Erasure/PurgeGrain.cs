@@ -65,6 +65,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         var check = ActivatorUtilities.CreateInstance<PurgeCheck>(ServiceProvider);
         request = await check.ResolveKeyAsync(request, cancellationToken);
         if (await check.ValidateAsync(request, cancellationToken) is { } refusal) return new PurgeReply(Refusal: refusal);
+        if (request.OnlyChecks) return new PurgeReply(new PurgeResult(Purged: 0, Unfinished: 0));
 
         var state = new PurgeState
         {
@@ -134,8 +135,13 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
         // After the list, because a saga that has ended begins no method.
         var calling = state.Tagged is { } tagged ? await WorkOf(tagged).FindCallingAsync(SiloEnding) : [];
-        var ended = page.Items.Where(saga => saga.IsFinal && !PurgeRules.HasEndedAfter(saga, state.EndedBy))
-            .Select(TargetOf).Except(calling).ToList();
+        var ends = new CountedEnds(state.EndedBy, async filter => (await ListAsync(filter)).Items);
+        List<PurgeTarget> ended = [];
+        foreach (var saga in page.Items.ExceptBy(calling, TargetOf))
+        {
+            if (await ends.HadEndedAsync(saga)) ended.Add(TargetOf(saga));
+        }
+
         var next = state with
         {
             Remaining = page.NextCursor is { } cursor ? state.Remaining! with { Cursor = cursor } : null,

@@ -1,3 +1,4 @@
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -13,7 +14,7 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
     /// <summary>Every call reads this many rows of each definition and status.</summary>
     private const int SampleMax = 100;
 
-    /// <summary>If the sample has errors, this many are read, but seldom.</summary>
+    /// <summary>If there are more, this many are read, but seldom. Healthy sagas can fill the sample.</summary>
     private const int ReadMax = 10_000;
 
     // The longer reading takes about a hundredth of the time.
@@ -32,12 +33,15 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
         // One after the other, so that only one page of states is in memory.
         foreach (var (kind, status, count) in counts.Where(some => !SagaFacets.IsFinal(some.Status) && !IsPaused(some)))
         {
-            var groups = await ReadAsync(kind, status, SampleMax);
-            if (groups.Read < count && groups.Problems.Count > 0)
+            var groups = await GroupAsync(Scan(kind, status, SampleMax), SampleMax);
+            if (groups.Read < count)
             {
-                var reading = _large.GetValueOrDefault((kind, status)) ?? new(() => ReadAsync(kind, status, ReadMax), AgeOf, time);
+                var reading = _large.GetValueOrDefault((kind, status)) ?? new(() => ReadManyAsync(kind, status), AgeOf, time);
                 large[(kind, status)] = reading;
-                groups = await reading.GetAsync(CancellationToken.None);
+
+                // The sample is newer, so it can have the first errors.
+                var many = await reading.GetAsync(CancellationToken.None);
+                if (many.Problems.Count > 0) groups = many;
             }
 
             var hasMore = groups.IsCutOff && groups.Read < count;
@@ -78,11 +82,22 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
         IsJob = saga.JobStatus is not null,
     };
 
-    private async Task<Groups> ReadAsync(string kind, string status, int limit)
+    /// <summary>Jobs that wait for their time can be any number. An index finds the retrying ones among them.</summary>
+    private async Task<Groups> ReadManyAsync(string kind, string status)
+    {
+        var groups = await GroupAsync(Scan(kind, status, ReadMax), ReadMax);
+        if (!groups.IsCutOff) return groups;
+
+        var retrying = await GroupAsync(Scan(kind, status, ReadMax, JobIndex.TagOf(JobStatus.Retrying)), ReadMax);
+        var others = groups.Problems.Where(problem => !retrying.Problems.Exists(one => one.Error.Code == problem.Error.Code));
+        return groups with { Problems = [.. retrying.Problems, .. others] };
+    }
+
+    private static async Task<Groups> GroupAsync(IAsyncEnumerable<SagaDescription> sagas, int limit)
     {
         var read = 0;
         Dictionary<(string? Step, SagaDirection Direction, string Code, bool IsJob), SagaProblem> groups = [];
-        await foreach (var saga in Scan(kind, status, limit))
+        await foreach (var saga in sagas)
         {
             read++;
             if (saga.Error is not { } error) continue;
@@ -97,9 +112,9 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
         return new Groups([.. groups.Values], read, IsCutOff: read == limit);
     }
 
-    private IAsyncEnumerable<SagaDescription> Scan(string kind, string status, int limit)
+    private IAsyncEnumerable<SagaDescription> Scan(string kind, string status, int limit, string? tag = null)
     {
-        var query = new RecordQuery { Kind = kind, Status = status, Limit = Math.Min(limit, RecordQuery.LimitMax) };
+        var query = new RecordQuery { Kind = kind, Status = status, Tag = tag, Limit = Math.Min(limit, RecordQuery.LimitMax) };
         var rows = RecordScans.ByKey(store, query, CancellationToken.None).Take(limit);
         return rows.Select(row => SagaDescriptions.Of(row.Key.Key, SagaState.Type.Read(row)));
     }

@@ -37,6 +37,26 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
     }
 
     [Fact]
+    public async Task A_child_is_neither_counted_nor_purged_if_its_parent_had_not_ended_at_the_count()
+    {
+        var parent = await Actors.Sagas.StartAsync<Delivery>("counted", new Parcel(), ["counted"], Cancel);
+        await node.Host.SettleAsync(cancellationToken: Cancel);
+        await parent.ActAsync(new ActOnSaga { Verb = SagaVerb.Pause, Reason = "Wait." }, Cancel);
+        var child = Actors.Sagas.Get<Reservation>("counted-child");
+        await child.SignalAsync("confirm", new Order(), Cancel);
+        await child.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        var filter = new ListSagas { Tag = "counted", AsOf = await Actors.Sagas.ReadClockAsync(Cancel) };
+
+        var counted = await new PurgePreview(Actors.Sagas, filter.AsOf.Value).CountAsync(filter, Cancel);
+        await node.Host.AdvanceAsync(TimeSpan.FromSeconds(1));
+        await parent.ActAsync(new ActOnSaga { Verb = SagaVerb.Resume }, Cancel);
+        await parent.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        var purged = await Actors.Sagas.PurgeAsync(filter, cancellationToken: Cancel);
+
+        Assert.All([counted, purged], result => Assert.Equal(new PurgeResult(Purged: 0, Unfinished: 2), result));
+    }
+
+    [Fact]
     public async Task A_saga_past_its_pivot_is_counted_and_keeps_its_child_and_the_entities_until_it_has_ended()
     {
         await PutDocumentAsync("pivot");

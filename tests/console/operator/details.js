@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { guardedUrl, output, sees, url } from '../browser.js';
-import { signInWith, visit } from './session.js';
+import { begin, signInWith, visit } from './session.js';
 import * as shop from './shop.js';
 import { filesWith } from './sources.js';
 
@@ -90,7 +90,7 @@ test('What is deleted leaves every page, with its actions', async t => {
 });
 
 test('Without its database every page says that it is old, and without its token it shows nothing', async t => {
-  const token = await signInWith(t, ['*:read:*']);
+  const token = await signInWith(t, ['*:write:*']);
   const tabs = await openAll(t, 'kept');
   const cluster = await visit(t, '/cluster');
 
@@ -114,10 +114,12 @@ test('Without its database every page says that it is old, and without its token
   }
 
   for (const { page } of tabs) await page.locator('.outage').waitFor({ state: 'detached' });
+  await begin(tabs[0].page, 'document-edit');
   await ok('DELETE', `/v1/tokens/${token}`);
 
   for (const { file, page } of tabs) {
     await sees(page, 'h1', 'You are not signed in.');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     assert.doesNotMatch(await page.locator('body').innerText(), /Ada|kept/, file);
   }
 });

@@ -48,6 +48,32 @@ test('A held Enter key does not open and confirm an action again', async t => {
   assert.equal((await get('/v1/schedules/held')).runs.length, 1);
 });
 
+test('A lost answer is asked for again with the same values, and a new dialog is a new command', async t => {
+  await shop.schedule('lost');
+  const page = await visit(t, '/schedules/lost');
+  const confirmAndLose = async () => {
+    const dialog = await begin(page, 'schedule-run');
+    await page.route('**/actions/run', route => route.fetch({ headers: { ...route.request().headers(), ...credentials } })
+      .then(() => route.abort()), { times: 1 });
+    await confirmButton(dialog).click();
+    await sees(page, 'dialog .problem', 'It is unknown whether this was carried out.');
+    return dialog;
+  };
+  const runs = async () => (await shop.until('/v1/schedules/lost', body => body.runs.every(run => run.status === 'done'))).runs.length;
+
+  const dialog = await confirmAndLose();
+  await dialog.locator('[inert] [name=reason]').evaluate(field => { field.value = 'Second try.'; });
+  await confirmButton(dialog).click();
+  await dialog.waitFor({ state: 'detached' });
+  assert.equal(await runs(), 1);
+
+  await (await confirmAndLose()).getByRole('button', { name: 'Close' }).click();
+  assert.equal(await runs(), 2);
+  await confirmButton(await begin(page, 'schedule-run')).click();
+  await dialog.waitFor({ state: 'detached' });
+  assert.equal(await runs(), 3);
+});
+
 test('After a conflict, an edit shows the other change and can be saved, with its members in their order', async t => {
   const address = `${url}/v1/entities/document/ordered`;
   const headers = { ...credentials, 'Content-Type': 'application/json' };

@@ -23,6 +23,23 @@ test('The events of a record are found behind many newer ones, back to the first
   assert.equal(await page.locator('.events a').count(), 0);
 });
 
+test('A paused page of events keeps new ones back, and still loses what is purged', async t => {
+  await shop.send('counter', 'eve', 'add', { amount: 4711 });
+  const page = await visit(t, '/events?kind=entity&prefix=eve');
+  await sees(page, '.events td', '4711');
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.getByRole('button', { name: 'Resume' }).waitFor();
+  await sees(page, '.events td', '4711');
+
+  await shop.send('counter', 'evelyn', 'add', { amount: 1 });
+  await shop.ok('POST', '/v1/entities/counter/eve/purge', { reason: 'Asked for.' });
+
+  await page.locator('.events td', { hasText: '4711' }).waitFor({ state: 'detached' });
+  assert.equal(await page.locator('.events td', { hasText: 'evelyn' }).count(), 0);
+  await page.getByRole('button', { name: 'Resume' }).click();
+  await sees(page, '.events td', 'evelyn');
+});
+
 test('Search waits for its answer, finds subscriptions, and tells nothing from no answer', async t => {
   await shop.bill('tagged', 'ada', 'succeeded', { tags: ['order:4711'] });
   await shop.subscribe('sought');

@@ -28,12 +28,18 @@ test('A token for one entity type sends its commands, and reads which right a pu
   await sees(page, '.refused small', 'entities:purge:stock/plum');
   await check(page);
   await page.screenshot({ path: `${output}/narrow-entity.png` });
+
+  await page.getByRole('link', { name: 'Events' }).click();
+  await page.locator('.granted a').click();
+  await sees(page, '.events td', 'plum');
 });
 
 test('A token for one class of jobs pauses it, acts on its jobs, and finds them', async t => {
   await Promise.all(['mine-1', 'mine-2'].map(shop.laterBill));
   await signInWith(t, ['sagas:operate:bill/*']);
-  const page = await visit(t, '/jobs?status=scheduled');
+  const page = await visit(t, '/');
+  await page.locator('.granted a[href*="jobs"]').click();
+  await page.getByRole('button', { name: 'Scheduled' }).click();
 
   await usable(page, 'job-class-pause');
   await usable(page, 'jobs-cancel');

@@ -1,4 +1,5 @@
-import { execute } from '../lib/execute.js';
+import { login } from '../lib/api.js';
+import { createExecutor } from '../lib/execute.js';
 import { observable, useObservable } from '../lib/observable.js';
 import '../lib/repeats.js';
 import { html, useLayoutEffect, useMemo, useRef, useState } from '../lib/ui.js';
@@ -8,7 +9,7 @@ import { notify, notifyOf } from './notification.js';
 
 /**
  * @typedef {object} Tools What a confirmed action gets.
- * @property {typeof execute} execute
+ * @property {import('../lib/execute.js').Execute} execute
  * @property {AbortSignal} closed An action with many requests stops when the dialog is closed.
  * @property {(text: string) => void} progress
  */
@@ -45,7 +46,7 @@ export function ActionDialog() {
 function OpenDialog({ confirmation }) {
   const { title, text, button, isDangerous } = confirmation;
   const dialog = useRef();
-  const { phase, problem, message, result, submit, abandon } = useRun(confirmation, () => close());
+  const { phase, problem, message, result, isFrozen, submit, abandon } = useRun(confirmation, () => close());
   const [isEdited, setIsEdited] = useState(false);
   const hasInput = isEdited && phase !== 'done';
 
@@ -56,7 +57,7 @@ function OpenDialog({ confirmation }) {
   }
 
   useLayoutEffect(() => dialog.current.showModal(), []);
-  useDismissal(() => hasInput || close());
+  useDismissal(() => hasInput || isFrozen || close());
 
   // Rendered once, so that nothing overwrites what the user has typed.
   const fields = useMemo(() => html`<${Fields} confirmation=${confirmation} />`, []);
@@ -64,11 +65,11 @@ function OpenDialog({ confirmation }) {
     onCancel=${event => hasInput && event.preventDefault()}>
     <form onSubmit=${submit} onInput=${() => setIsEdited(true)}>
       <h2 id="action-title">${title}</h2>
-      <div hidden=${phase === 'done'}><div class="explanation">${text}</div><div class="fields">${fields}</div></div>
+      <div hidden=${phase === 'done'}><div class="explanation">${text}</div><div class="fields" inert=${isFrozen}>${fields}</div></div>
       <${Problem} problem=${problem} />
       <div class="outcome" role="status">${message && html`<p>${message}</p>`}${result}</div>
       <footer>
-        <button type="button" onClick=${close}>${hasInput && phase === 'open' ? 'Discard' : 'Close'}</button>
+        <button type="button" onClick=${close}>${hasInput && !isFrozen && phase === 'open' ? 'Discard' : 'Close'}</button>
         ${phase !== 'done' && html`<button class=${isDangerous ? 'danger' : 'primary'} aria-disabled=${String(phase === 'running')}>${button}</button>`}
       </footer>
     </form>
@@ -78,7 +79,7 @@ function OpenDialog({ confirmation }) {
 const Fields = ({ confirmation: { fields, reason, reasonPlace } }) => html`${fields}
   ${reason && html`<${ReasonField} isRequired=${reason === 'required'} place=${reasonPlace} />`}`;
 
-/** Reports Esc and the browser's Back. */
+/** Reports Esc, the browser's Back, and the end of the login. */
 function useDismissal(dismiss) {
   useLayoutEffect(() => {
     const press = event => {
@@ -90,7 +91,11 @@ function useDismissal(dismiss) {
     const listening = new AbortController();
     addEventListener('keydown', press, { capture: true, signal: listening.signal });
     addEventListener('hashchange', dismiss, { signal: listening.signal });
-    return () => listening.abort();
+    const unsubscribe = login.subscribe(() => login.get() && dismiss());
+    return () => {
+      listening.abort();
+      unsubscribe();
+    };
   });
 }
 
@@ -102,6 +107,8 @@ function useDismissal(dismiss) {
 function useRun({ run, done, result }, close) {
   const [state, setState] = useState({ phase: 'open' });
   const closing = useMemo(() => new AbortController(), []);
+  const { execute, hasUnknownOutcome } = useMemo(createExecutor, []);
+  const sent = useRef();
 
   // The state changes only with the next render, and a second submission can come before that.
   const mayRun = useRef(true);
@@ -109,10 +116,13 @@ function useRun({ run, done, result }, close) {
   async function submit(event) {
     event.preventDefault();
     if (!mayRun.current) return;
-    const { values, problem: mistake } = readFields(event.target);
+
+    // Other values would make another command, although the first may have been carried out.
+    const { values, problem: mistake } = hasUnknownOutcome() ? { values: sent.current, problem: undefined } : readFields(event.target);
     if (mistake) return setState({ phase: 'open', problem: mistake });
 
     mayRun.current = false;
+    sent.current = values;
     setState({ phase: 'running' });
     const progress = message => setState({ phase: 'running', message });
     const { data, problem } = await run(values, { execute, closed: closing.signal, progress });
@@ -133,5 +143,5 @@ function useRun({ run, done, result }, close) {
     return notify(message);
   }
 
-  return { ...state, submit, abandon: () => closing.abort() };
+  return { ...state, isFrozen: hasUnknownOutcome(), submit, abandon: () => closing.abort() };
 }

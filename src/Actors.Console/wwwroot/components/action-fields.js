@@ -15,7 +15,7 @@ export const ReasonField = ({ isRequired, place = 'Stored in the history' }) => 
  * @param {boolean} [props.isOptional] Whether the action gets undefined if the user has not changed it.
  */
 export const JsonField = ({ name, label, value, rows = 6, isOptional = false }) => html`<label>${label}
-  <textarea name=${name} rows=${rows} spellcheck="false" autocapitalize="off" data-json=${isOptional ? 'optional' : 'required'}
+  <textarea name=${name} rows=${rows} spellcheck=${false} autocapitalize="off" data-json=${isOptional ? 'optional' : 'required'}
     autofocus=${!isOptional} defaultValue=${writeJson(value, 2) ?? ''} /></label>`;
 
 /**

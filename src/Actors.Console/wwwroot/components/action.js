@@ -1,5 +1,6 @@
 import { useRefusal } from '../lib/rights.js';
-import { html, useEffect, useRef, useState } from '../lib/ui.js';
+import { route } from '../lib/route.js';
+import { html, useState } from '../lib/ui.js';
 import { confirmAction } from './action-dialog.js';
 import { notifyOf } from './notification.js';
 
@@ -19,16 +20,15 @@ import { notifyOf } from './notification.js';
 export function Action({ name, needs, isAny, confirm, obstacle, children, ...attributes }) {
   const refusal = useRefusal(needs, isAny);
   const [isPreparing, setIsPreparing] = useState(false);
-  const isShown = useRef(true);
-  useEffect(() => () => { isShown.current = false; }, []);
 
   const open = async () => {
     if (isPreparing) return;
     setIsPreparing(true);
+    const { page } = route.get();
     const prepared = await confirm();
     setIsPreparing(false);
     if ('problem' in prepared) notifyOf(prepared.problem);
-    else if (isShown.current) confirmAction(prepared);
+    else if (route.get().page === page) confirmAction(prepared);
   };
   const why = refusal ?? obstacle;
   const button = html`<button type="button" ...${attributes} data-action=${name} disabled=${Boolean(why)} aria-busy=${String(isPreparing)}

@@ -1,5 +1,6 @@
 import { request } from '../lib/api.js';
 import { query } from '../lib/route.js';
+import { formatCount } from '../lib/words.js';
 
 /** @import { Confirmation, Tools } from './action-dialog.js' */
 /** @import { Answer } from '../lib/api.js' */
@@ -27,10 +28,14 @@ export async function confirmBulk({ list, verb, filter, ask, body, report }) {
   /** @type {string | undefined} */
   let cursor;
 
+  // The server does not count again what a page without an answer has changed.
+  let isExact = true;
+
   /** @type {(values: any, tools: Tools) => Promise<Partial<Answer>>} */
   const run = async (values, { execute, closed, progress }) => {
     do {
       const answer = await execute('POST', `${list}/actions/${verb}${query({ ...filter, asOf: counted.asOf, cursor })}`, body(values));
+      if (answer.status === 0 || answer.status >= 500) isExact = false;
       if (answer.problem) return { problem: pages.length === 0 ? answer.problem : withProgress(answer.problem) };
       pages.push(answer.data);
       cursor = answer.data.nextCursor;
@@ -40,13 +45,15 @@ export async function confirmBulk({ list, verb, filter, ask, body, report }) {
   };
 
   /** @param {import('../lib/api.js').Problem} failure */
-  const withProgress = failure => ({ ...failure, more: `Until then: ${report(pages).text}` });
+  const withProgress = failure => ({ ...failure, more: `Before the page that has failed: ${report(pages).text}` });
 
   const done = () => {
     const { text, handled } = report(pages);
     const missing = counted.count - handled;
     if (cursor) return `Stopped. ${text}`;
-    return missing > 0 ? `${text} Left alone because they have changed since the count: ${missing.toLocaleString('en')}.` : text;
+    if (missing <= 0) return text;
+    const why = isExact ? 'Left alone because they have changed since the count' : 'Changed by the attempt that has failed, or by others';
+    return `${text} ${why}: ${formatCount(missing)}.`;
   };
   return { ...ask(counted.count), run, done, result: () => null };
 }

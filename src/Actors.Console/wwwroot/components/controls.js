@@ -61,7 +61,7 @@ export function FilterField({ value = '', label, placeholder = label, onChange }
   };
   return html`<label class="filter-field"><${Icon} name="search" />
     <input type="search" data-filter aria-label=${label} placeholder=${placeholder} value=${text} onInput=${input}
-      spellcheck="false" autocomplete="off" />
+      spellcheck=${false} autocomplete="off" />
     <kbd>/</kbd></label>`;
 }
 

@@ -60,6 +60,7 @@ export function describeEvent({ kind, type, data }) {
   if (type.startsWith('leader-')) return join([data.leader, data.term && `term ${data.term}`, data.reason]);
   if (type.startsWith('lock-')) return join([data.owner, data.fencingToken && `token ${data.fencingToken}`, data.reason]);
   if (type.startsWith('schedule-run-')) return join([data.run, data.code, data.reason]);
+  if (/^(schedule|subscription)-(paused|resumed|run-requested)$/.test(type)) return data.reason ?? '';
   if (type === 'timer-failed') return join([data.timer, data.code]);
   if (type === 'saga-defined' || type === 'saga-definition-deleted') return `version ${data.version}`;
   if (type.startsWith('saga-')) return data.error ? join([data.error.step, data.error.detail], ': ') : data.step ?? '';

@@ -1,6 +1,8 @@
-import { useScopes } from '../lib/rights.js';
+import { useData } from '../lib/data.js';
+import { scopesOf, useRights, useScopes } from '../lib/rights.js';
 import { link } from '../lib/route.js';
 import { html } from '../lib/ui.js';
+import { Problem } from './feedback.js';
 
 /** @typedef {(names: string) => string} ToAddress */
 /** @typedef {{ needs: string, one: ToAddress, many: ToAddress }} Place Leads to a record, and to those whose names begin with a text. */
@@ -42,13 +44,48 @@ const places = {
 };
 
 /**
- * Links to what the caller may see instead of a whole list.
- * @param {{ path: string }} props
+ * Shown instead of a list that the caller may not see as a whole: links to the parts that it may see.
+ * @param {{ path: string, problem: import('../lib/api.js').Problem }} props
  */
-export function Granted({ path }) {
-  const { needs, one, many } = places[path.split('/')[2]];
-  const scopes = useScopes(needs);
-  const addressOf = (/** @type {string} */ scope) => scope.endsWith('*') ? many(scope.slice(0, -1)) : one(scope);
-  return scopes.length > 0 && html`<p class="more granted">You have rights for${scopes.map(scope => html`
-    ${' '}<a key=${scope} class="link" href=${addressOf(scope)}>${scope}</a>`)}</p>`;
+export function Granted({ path, problem }) {
+  const list = path.split('/')[2];
+  const scopes = useScopes(places[list].needs);
+
+  // The right for a class of jobs looks like that for a saga.
+  const classes = useData(list === 'sagas' && scopes.length > 0 ? '/v1/job-classes' : null, 60).data?.items ?? [];
+  const isOfJobs = (/** @type {string} */ scope) => classes.some((/** @type {{ name: string }} */ one) => scope.startsWith(`${one.name}/`));
+  const addressOf = (/** @type {string} */ scope) => {
+    const { one, many } = places[isOfJobs(scope) ? 'jobs' : list];
+    return scope.endsWith('*') ? many(scope.slice(0, -1)) : one(scope);
+  };
+  if (scopes.length === 0) return html`<${Problem} problem=${problem} />`;
+  return html`<${Links} links=${scopes.map(scope => [scope, addressOf(scope)])} /><p class="more soft">${problem.detail}</p>`;
 }
+
+/** The kinds of events, by the area of the right that reads them. */
+const eventKinds = {
+  locks: 'lock',
+  roles: 'role',
+  groups: 'partition-group',
+  schedules: 'schedule',
+  subscriptions: 'subscription',
+  entities: 'entity',
+  sagas: 'saga',
+};
+
+/** Links to the events that the caller may read. Those of a single record are on its page. */
+export function GrantedEvents() {
+  const rights = useRights() ?? [];
+  const links = Object.entries(eventKinds).flatMap(([area, kind]) => scopesOf(rights, `${area}:read:*`).map(scope => {
+    if (!scope.endsWith('*')) return [`${kind} ${scope}`, places[area].one(scope)];
+    const names = scope.slice(0, -1);
+    const [type, prefix] = names.split('/');
+    const filter = names.includes('/') ? { kind: `${kind}/${type}`, prefix } : { kind, prefix: names };
+    return [`${kind} ${scope}`, link('events', [], filter)];
+  }));
+  return links.length > 0 && html`<${Links} links=${links} />`;
+}
+
+/** @param {{ links: string[][] }} props Each has a text and an address. */
+const Links = ({ links }) => html`<p class="more granted">You have rights for${links.map(([text, address]) => html`
+  ${' '}<a key=${text} class="link" href=${address}>${text}</a>`)}</p>`;

@@ -39,8 +39,7 @@ export function useList(path, filter, seconds) {
  */
 export function ListTable({ list: { path, items, problem, isLoading, showMore, isCut }, columns, empty, children }) {
   return html`
-    <${Problem} problem=${problem} />
-    ${path && problem?.status === 403 && html`<${Granted} path=${path} />`}
+    ${path && problem?.status === 403 ? html`<${Granted} path=${path} problem=${problem} />` : html`<${Problem} problem=${problem} />`}
     ${isLoading ? html`<${Loading} />` : items.length === 0 ? !problem && (isCut ? unsearched : empty) : html`
       <div class="scroll"><table><thead><tr>${columns}</tr></thead><tbody>${items.map(children)}</tbody></table></div>
       ${showMore ? html`<button type="button" class="more" onClick=${showMore}>Show more</button>`

@@ -55,7 +55,7 @@ function SearchBox() {
   return html`
     <label><${Icon} name="search" /><input role="combobox" aria-expanded="true" aria-controls="results" aria-label="Search"
       aria-activedescendant=${results.length > 0 ? `result-${selected}` : undefined} placeholder="The beginning of a name or id, or the tag of a job"
-      value=${text} onInput=${input} onKeyDown=${press} autofocus spellcheck="false" autocomplete="off" /></label>
+      value=${text} onInput=${input} onKeyDown=${press} autofocus spellcheck=${false} autocomplete="off" /></label>
     <ul id="results" role="listbox" aria-label="Results" ref=${list}>${results.map((result, i) => html`
       <li key=${result.href} id=${`result-${i}`} role="option" aria-selected=${String(i === selected)}
         onMouseMove=${() => setIndex(i)} onClick=${() => open(result)}>

@@ -79,6 +79,28 @@ export async function followEvents() {
   }
 }
 
+/** Returns the cursor at the end of the feed, from which the history can be read; or undefined if there is no answer. */
+export async function readEndOfFeed(filter) {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(delayMax)]);
+  try {
+    const response = await send(`/v1/events${query(filter)}`, { headers: { Accept: 'text/event-stream' }, signal });
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    for (let text = ''; response.ok;) {
+      const { value, done } = await reader.read();
+      text += value ?? '';
+      const id = text.split('\n\n').slice(0, -1).map(parse).find(item => item.id)?.id;
+      if (id || done) return id;
+    }
+  } catch (error) {
+    if (!(error instanceof TypeError || error instanceof DOMException)) throw error;
+  } finally {
+    stop.abort();
+  }
+
+  return undefined;
+}
+
 /** Waits for a time, or until the signal aborts. */
 const pause = (milliseconds, signal) => signal.aborted || new Promise(resolve => {
   signal.addEventListener('abort', resolve);

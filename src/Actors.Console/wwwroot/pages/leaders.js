@@ -25,18 +25,19 @@ function Lists({ prefix }) {
   const roles = useList('/v1/roles', { prefix }, 2);
   const groups = useList('/v1/groups', { prefix }, 2);
   const maySeeGroups = !useRefusal('groups:see:*', true);
+  const maySeeRoles = !useRefusal('roles:see:*', true);
   const command = curl('PUT', '/v1/roles/mailer/candidates/anna', '{"ttlSeconds":15}');
   return html`
     <${ListHeader} title="Leaders">
       <${FilterField} value=${prefix} label="Name begins with" onChange=${next => setFilter({ prefix: next })} />
     <//>
-    <${ListTable} list=${roles} columns=${html`<th>Role</th><th>Leader</th><th class="w1 number">Term</th><th class="number">Since</th>`}
+    ${(maySeeRoles || !maySeeGroups) && html`<${ListTable} list=${roles} columns=${html`<th>Role</th><th>Leader</th><th class="w1 number">Term</th><th class="number">Since</th>`}
       empty=${prefix ? html`<${Empty} title="No match">No role has a name that begins with “${prefix}”.<//>`
         : html`<${Empty} title="No roles" command=${command}>A role begins with its first candidate:<//>`}>
       ${role => html`<${RoleRow} key=${role.role} role=${role} />`}
-    <//>
-    ${(groups.items.length > 0 || (groups.problem && maySeeGroups)) && html`<h2 class="second">Partition groups</h2>
-      <${ListTable} list=${groups} columns=${html`<th>Group</th><th>Partitions</th><th class="number">Members</th>`}>
+    <//>`}
+    ${(groups.items.length > 0 || (maySeeGroups && (groups.problem || !maySeeRoles))) && html`<h2 class="second">Partition groups</h2>
+      <${ListTable} list=${groups} empty=${html`<p class="more soft">No group is listed.</p>`} columns=${html`<th>Group</th><th>Partitions</th><th class="number">Members</th>`}>
         ${group => html`<${GroupRow} key=${group.group} group=${group} />`}
       <//>`}`;
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Actors.Jobs;
 using Actors.Tests.Outbound;
@@ -71,6 +72,7 @@ public sealed class ConfirmedActionTests(JobDesk desk) : IClassFixture<JobDesk>
 
         Assert.All([dry, done], reply => Assert.Equal((1, 1), ((int)reply["purged"]!, (int)reply["unfinished"]!)));
         Assert.False((await late.DescribeAsync(Cancel)).IsPurged);
+        Assert.Equal(404, (await Api.SendAsync("POST sagas/purge?definition=misspelled&dryRun=true")).Status);
     }
 
     [Fact]
@@ -83,6 +85,17 @@ public sealed class ConfirmedActionTests(JobDesk desk) : IClassFixture<JobDesk>
         Assert.Equal("e-1", await NamesAsync("jobs?name=counted&due=true&order=newest", "id"));
         Assert.Equal("e-2", await NamesAsync("jobs?name=counted&status=scheduled&due=false", "id"));
         Assert.Equal(1, (int)(await Api.OkAsync("GET jobs/count?name=counted&due=true"))["count"]!);
+    }
+
+    [Fact]
+    public void A_copy_of_an_item_does_not_get_the_secret_of_the_one_that_it_replaces()
+    {
+        var stored = JsonSerializer.SerializeToElement<Chore[]>([new("a", "one"), new("b", "two")], ActorsJson.Options);
+        var shown = JsonElement.Parse(SecretJson.Hide(stored.GetRawText()))[1];
+
+        KeptSecrets.Restore(stored, JsonElement.Parse($"[{shown},{shown}]"), out var unmatched);
+
+        Assert.Equal("$[0].password", unmatched);
     }
 
     [Fact]

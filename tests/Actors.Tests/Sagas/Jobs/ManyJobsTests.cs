@@ -91,7 +91,7 @@ public sealed class ManyJobsTests(JobDesk desk) : IClassFixture<JobDesk>
         var output = await desk.RunAsync("""
             actors job cancel-all --name chore >/dev/null 2>&1; echo "no status: $?"
             actors job cancel-all --status scheduled; echo "no filter: $?"
-            actors job cancel-all --status scheduled --prefix c- --dry-run
+            actors job cancel-all --due false --prefix c- --dry-run
             actors job cancel-all --status scheduled --prefix c- --reason 'Wrong text.'
             actors job cancel-all --status running --all
             actors job list --prefix c-
