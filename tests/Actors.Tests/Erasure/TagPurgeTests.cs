@@ -41,7 +41,7 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
     {
         var parent = await Actors.Sagas.StartAsync<Delivery>("counted", new Parcel(), ["counted"], Cancel);
         await node.Host.SettleAsync(cancellationToken: Cancel);
-        await parent.ActAsync(new ActOnSaga { Verb = SagaVerb.Pause, Reason = "Wait." }, Cancel);
+        await parent.ActAsync(new ActOnSaga { Verb = SagaVerb.Pause, RequestId = "pause", Reason = "Wait." }, Cancel);
         var child = Actors.Sagas.Get<Reservation>("counted-child");
         await child.SignalAsync("confirm", new Order(), Cancel);
         await child.WaitAsync(Eventually.DefaultTimeout, Cancel);
@@ -49,7 +49,7 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
 
         var counted = await new PurgePreview(Actors.Sagas, filter.AsOf.Value).CountAsync(filter, Cancel);
         await node.Host.AdvanceAsync(TimeSpan.FromSeconds(1));
-        await parent.ActAsync(new ActOnSaga { Verb = SagaVerb.Resume }, Cancel);
+        await parent.ActAsync(new ActOnSaga { Verb = SagaVerb.Resume, RequestId = "resume" }, Cancel);
         await parent.WaitAsync(Eventually.DefaultTimeout, Cancel);
         var purged = await Actors.Sagas.PurgeAsync(filter, cancellationToken: Cancel);
 

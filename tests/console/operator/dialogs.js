@@ -129,7 +129,8 @@ test('A dead letter shows its data, and a paused subscription offers no retry', 
 
   await page.locator('.failed-events .result > summary').click();
 
-  await sees(page, '.failed-events .json', 'letter');
+  const { data } = (await get('/v1/subscriptions/resting')).failed[0];
+  await sees(page, '.failed-events .json .key', Object.keys(data)[0]);
   await sees(page, '.refused', /Retry all.*Resume the subscription first/s);
 });
 

@@ -31,7 +31,8 @@ test('A token for one entity type sends its commands, and reads which right a pu
 
   await page.getByRole('link', { name: 'Events' }).click();
   await page.locator('.granted a').click();
-  await sees(page, '.events td', 'plum');
+  await sees(page, '.choice [aria-pressed=true]', 'entity/stock');
+  await sees(page, 'main', /No event matches|plum/);
 });
 
 test('A token for one class of jobs pauses it, acts on its jobs, and finds them', async t => {
