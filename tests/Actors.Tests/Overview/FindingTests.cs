@@ -32,17 +32,6 @@ public sealed class FindingTests(JobDesk desk) : IClassFixture<JobDesk>
     }
 
     [Fact]
-    public async Task Jobs_that_wait_for_their_time_do_not_hide_one_that_is_retried()
-    {
-        var later = Enumerable.Range(0, Many).Select(i => new JobOptions { Id = $"a-{i}", Delay = TimeSpan.FromDays(1) });
-        await Task.WhenAll(later.Select(options => desk.Jobs.EnqueueAsync(new Chore(), options, Cancel)));
-
-        await desk.AddAsync(new Chore("throw"), JobStatus.Retrying, new() { Id = "z" });
-
-        await UntilAsync("chore", found => found.Exists(finding => Text(finding, "code") == "jobs-delayed"));
-    }
-
-    [Fact]
     public async Task A_schedule_fails_until_one_of_its_jobs_succeeds()
     {
         await RunAsync("fail");

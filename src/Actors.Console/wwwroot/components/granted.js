@@ -58,7 +58,7 @@ export function Granted({ path, problem }) {
     const { one, many } = places[isOfJobs(scope) ? 'jobs' : list];
     return scope.endsWith('*') ? many(scope.slice(0, -1)) : one(scope);
   };
-  if (scopes.length === 0) return html`<${Problem} problem=${problem} />`;
+  if (scopes.length === 0 || scopes.includes('*')) return html`<${Problem} problem=${problem} />`;
   return html`<${Links} links=${scopes.map(scope => [scope, addressOf(scope)])} /><p class="more soft">${problem.detail}</p>`;
 }
 
