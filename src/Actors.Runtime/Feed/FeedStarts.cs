@@ -24,13 +24,14 @@ internal static class FeedStarts
     /// <summary>Returns the cursor for a start, or null if the text is invalid. "-N" counts the events that the query selects.</summary>
     internal static async Task<FeedCursor?> ResolveAsync(
         StoreEvents store, string? after, EventQuery query, CancellationToken cancellationToken) => after switch
-    {
-        null => await store.AskAsync(one => one.FeedEndAsync(cancellationToken)),
-        "" => FeedCursor.Start,
-        _ when ReadLast(after) is { } last => await store.AskAsync(one => one.History.StartOfLastAsync(query, last, cancellationToken)),
-        _ when ReadTime(after) is { } start => await store.AskAsync(one => one.FeedStartAsync(start, cancellationToken)),
-        _ => FeedCursor.TryParse(after),
-    };
+        {
+            null => await store.AskAsync(one => one.FeedEndAsync(cancellationToken)),
+            "" => FeedCursor.Start,
+            _ when ReadLast(after) is { } last
+                => await store.AskAsync(one => one.History.StartOfLastAsync(query, last, cancellationToken)),
+            _ when ReadTime(after) is { } start => await store.AskAsync(one => one.FeedStartAsync(start, cancellationToken)),
+            _ => FeedCursor.TryParse(after),
+        };
 
     /// <summary>Reads the number in "-N". Returns null for any other start.</summary>
     internal static int? ReadLast(string? after)

@@ -147,7 +147,7 @@ public sealed class ConfirmedActionTests(JobDesk desk) : IClassFixture<JobDesk>
     public async Task A_refusal_does_not_call_a_job_a_saga(string method, string path, string version)
     {
         await desk.AddAsync(new Chore(), JobStatus.Succeeded, new() { Id = "h-1" });
-        (string, string?)[] headers = [TestHttp.Bearer(GuardedNode.Owner), ("If-Match", version)];
+        (string, string)[] headers = [("Authorization", $"Bearer {GuardedNode.Owner}"), ("If-Match", version)];
 
         var (_, problem) = await HttpNode.SendAsync(Api.Host, HttpMethod.Parse(method), $"/v1/jobs/chore/{path}", null, headers);
 
