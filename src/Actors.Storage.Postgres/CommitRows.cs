@@ -67,6 +67,7 @@ internal sealed class CommitRows
     {
         var input = AllColumns(Inserts, parameters).Short("slot", write => write.Key.Slot);
         var (column, value) = HasStarts(Inserts) ? (", start", ", i.start") : ("", "");
+        if (HasPlaces(Inserts)) (column, value) = ($"{column}, ready_at, lane", $"{value}, i.ready_at, i.lane");
         return $"""
             insert into actors.record (kind, key, slot, version, state, status, tags, due_at, updated_at{column})
             select i.kind, i.key, i.slot, i.version, i.state, i.status, i.tags::text[], {Due.Instant}, now(){value}
@@ -112,7 +113,7 @@ internal sealed class CommitRows
         // One write can replace a saga that has expired with a new one.
         var start = HasStarts(Updates) ? $"start = coalesce(nullif(i.start, {StartQuery.Unknown}), r.start)," : "";
         return $"""
-            {start} state = {Keeping("state", "i.state")}, status = {Keeping("status", "i.status")},
+            {start} {SetPlaces(input)} state = {Keeping("state", "i.state")}, status = {Keeping("status", "i.status")},
                 tags = {Keeping("tags", "i.tags::text[]")},
                 due_at = {Keeping("due_at", $"case i.due when {Due.Keep} then r.due_at else {Due.Instant} end")}
             from {input.Table}
@@ -120,6 +121,17 @@ internal sealed class CommitRows
             """;
 
         string Keeping(string column, string value) => Deletes.Count == 0 ? value : $"case when i.deletes then r.{column} else {value} end";
+    }
+
+    // A write without a place takes its row out of the queue. That needs no column, unless another write of the batch keeps its place.
+    private string SetPlaces(SqlRows<RecordWrite> input)
+    {
+        if (Updates.TrueForAll(write => write.KeepsPlace)) return "";
+        var (readyAt, lane) = HasPlaces(Updates) ? ("i.ready_at", "i.lane") : ("null", "null");
+        if (!Updates.Exists(write => write.KeepsPlace)) return $"ready_at = {readyAt}, lane = {lane},";
+
+        input.Flag("keeps", write => write.KeepsPlace);
+        return $"ready_at = case when i.keeps then r.ready_at else {readyAt} end, lane = case when i.keeps then r.lane else {lane} end,";
     }
 
     private SqlRows<RecordWrite> StateColumns(List<RecordWrite> writes, SqlParameters parameters)
@@ -137,11 +149,14 @@ internal sealed class CommitRows
             .Text("tags", write => TextArray.Of(write.Tags))
             .Long("due", write => Due.Of(write.Due))
             .Text("receipts", ReceiptIds);
+        if (HasPlaces(writes)) input.Instant("ready_at", write => write.ReadyAt).Text("lane", write => write.Place?.Lane);
         return HasStarts(writes) ? input.Long("start", write => write.Start) : input;
     }
 
     // Without a start, the statement also works in a database that does not have the column yet.
     private static bool HasStarts(List<RecordWrite> writes) => writes.Exists(write => write.Start != StartQuery.Unknown);
+
+    private static bool HasPlaces(List<RecordWrite> writes) => writes.Exists(write => write.Place is not null && !write.KeepsPlace);
 
     private static NpgsqlParameter Kinds(List<RecordWrite> writes) => Sql.Texts([.. writes.Select(write => write.Key.Kind)]);
 

@@ -42,11 +42,11 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
         var isHeld = layout is null ? "" : $" and substr($6, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";
         var command = Sql.Command(
             $"""
-            select q.ord, d.kind, d.key, d.due_at
+            select q.ord, d.kind, d.key, d.due_at, d.status, d.tags
             from unnest($1, $2, $3, $4, $5) with ordinality as q (first_slot, last_slot, ahead, rows_max, slot_rows_max, ord)
             cross join lateral (
-                select d.kind, d.key, d.due_at from generate_series(q.first_slot, q.last_slot) as s (slot) cross join lateral (
-                    select r.kind, r.key, r.due_at from actors.record r
+                select d.* from generate_series(q.first_slot, q.last_slot) as s (slot) cross join lateral (
+                    select r.kind, r.key, r.due_at, r.status, r.tags from actors.record r
                     where r.slot = s.slot::smallint and r.due_at is not null
                         and r.due_at <= now() + q.ahead * interval '1 microsecond'{isHeld}
                         and (r.due_at <= now() or starts_with(r.kind, '{StoredKind.Early.Name}'))
@@ -135,7 +135,11 @@ internal sealed partial class DueScans(GuardedSource source, ILogger logger)
             while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
             {
                 var key = RecordKey.Create(rows.GetString(1), rows.GetString(2));
-                found[rows.GetInt64(0) - 1].Add(new DueRecord(key, rows.GetFieldValue<DateTimeOffset>(3)));
+                found[rows.GetInt64(0) - 1].Add(new DueRecord(key, rows.GetFieldValue<DateTimeOffset>(3))
+                {
+                    Status = rows.GetString(4),
+                    Tags = [.. rows.GetFieldValue<string[]>(5)],
+                });
             }
 
             return found;

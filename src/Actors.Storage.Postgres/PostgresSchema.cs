@@ -40,8 +40,7 @@ internal static class PostgresSchema
         // Not null, because a first null in a row would cost more than an empty text.
         "alter table actors.event add column if not exists by text not null default '';",
         PostgresUpgrade.Step,
-        // Only the number changes, so that 0.7.0 refuses the database.
-        "select",
+        QueueSchema.Step,
     ];
 
     internal static int Latest => Steps.Length;

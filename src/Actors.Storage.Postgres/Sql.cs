@@ -29,6 +29,8 @@ internal static class Sql
 
     internal static NpgsqlParameter Flags(bool[] values) => Array(values, NpgsqlDbType.Boolean);
 
+    internal static NpgsqlParameter Instants(DateTimeOffset[] values) => Array(values, NpgsqlDbType.TimestampTz);
+
     internal static NpgsqlParameter Text(string value) => Value(value, NpgsqlDbType.Text);
 
     internal static NpgsqlParameter Long(long value) => Value(value, NpgsqlDbType.Bigint);

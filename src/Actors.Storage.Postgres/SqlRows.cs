@@ -36,6 +36,8 @@ internal sealed class SqlRows<TRow>(List<TRow> rows, SqlParameters parameters, b
 
     internal SqlRows<TRow> Flag(string name, Func<TRow, bool> value) => Add(name, value, NpgsqlDbType.Boolean);
 
+    internal SqlRows<TRow> Instant(string name, Func<TRow, DateTimeOffset?> value) => Add(name, value, NpgsqlDbType.TimestampTz);
+
     private SqlRows<TRow> Add<T>(string name, Func<TRow, T> value, NpgsqlDbType type)
     {
         _names.Add(name);

@@ -31,6 +31,8 @@ internal sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider 
 
     IEntryIndex IStoreDriver.Entries => new SqliteEntryIndex(Open.Reader, Open.Lister, Open.Writer, _clock);
 
+    IQueueScanner IStoreDriver.Queue => new SqliteQueueScanner(Open.Reader, Open.Lister, _clock);
+
     IDatabaseEraser IStoreDriver.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
 
     IEventSearch IStoreDriver.Events => new SqliteEventSearch(Open.Lister);

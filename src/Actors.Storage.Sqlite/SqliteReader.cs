@@ -35,11 +35,11 @@ internal static class SqliteReader
     internal static IReadOnlyList<DueRecord> ScanDue(SqliteSession session, SlotRange slots, TimeSpan ahead, int limit, DateTimeOffset now)
         => [.. session.Rows(
             """
-            select kind, key, due_at from record where due_at is not null and due_at <= $1 and slot between $2 and $3
+            select kind, key, due_at, status, tags from record where due_at is not null and due_at <= $1 and slot between $2 and $3
                 and (due_at <= $4 or instr(kind, $5) = 1)
             order by due_at limit $6
             """,
-            row => new DueRecord(RecordKey.Create(row.GetString(0), row.GetString(1)), SqliteValues.Instant(row.GetInt64(2))),
+            Due,
             SqliteValues.Micros(now + ahead), slots.First, slots.Last, SqliteValues.Micros(now), StoredKind.Early.Name, limit)];
 
     internal static FeedPosition FeedEnd(SqliteSession session)
@@ -97,6 +97,13 @@ internal static class SqliteReader
         By = row.GetString(8),
         Metadata = row.IsDBNull(9) ? null : row.GetString(9),
     };
+
+    private static DueRecord Due(SqliteDataReader row)
+        => new(RecordKey.Create(row.GetString(0), row.GetString(1)), SqliteValues.Instant(row.GetInt64(2)))
+        {
+            Status = row.GetString(3),
+            Tags = SqliteValues.ReadTags(row.GetString(4)),
+        };
 
     private static RecordKey KeyOf(SqliteDataReader row) => RecordKey.Create(row.GetString(2), row.GetString(3));
 

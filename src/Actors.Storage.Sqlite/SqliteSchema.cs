@@ -41,8 +41,12 @@ internal static class SqliteSchema
         """,
         "alter table event add column by text not null default ''",
         SqliteUpgrade.Step,
-        // Only the number changes, so that 0.7.0 refuses the file.
-        "select 1",
+        """
+        alter table record add column ready_at integer;
+        alter table record add column lane text;
+        create index record_ready on record (kind, ready_at, key, lane) where ready_at is not null;
+        create index record_lane on record (kind, lane, ready_at, key) where lane is not null;
+        """,
     ];
 
     // Not a step: files of one number exist with and without it.

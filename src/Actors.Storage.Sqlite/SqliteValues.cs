@@ -15,6 +15,8 @@ internal static class SqliteValues
 
     internal static string Tags(ImmutableArray<string> tags) => tags.IsEmpty ? "[]" : JsonSerializer.Serialize(tags.AsEnumerable());
 
+    internal static ImmutableArray<string> ReadTags(string json) => json == "[]" ? [] : [.. JsonSerializer.Deserialize<string[]>(json)!];
+
     internal static byte[] Bytes(Guid id) => id.ToByteArray(bigEndian: true);
 
     internal static byte[] ReceiptBytes(RecordKey key, string requestId) => Bytes(ReceiptId.Of(key, requestId));
@@ -27,7 +29,7 @@ internal static class SqliteValues
         State = row.GetString(3),
         Status = row.GetString(4),
         DueAt = row.IsDBNull(5) ? null : Instant(row.GetInt64(5)),
-        Tags = row.GetString(6) is var tags && tags == "[]" ? [] : [.. JsonSerializer.Deserialize<string[]>(tags)!],
+        Tags = ReadTags(row.GetString(6)),
         UpdatedAt = Instant(row.GetInt64(7)),
     };
 }

@@ -60,11 +60,11 @@ internal static class SqliteWriter
         if (SqliteReader.Floor(session, write.Key) > write.ExpectedVersion) return false;
         return session.Execute(
             """
-            insert into record (kind, key, slot, version, state, status, tags, due_at, updated_at, start)
-            values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict do nothing
+            insert into record (kind, key, slot, version, state, status, tags, due_at, updated_at, start, ready_at, lane)
+            values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) on conflict do nothing
             """,
             write.Key.Kind, write.Key.Key, write.Key.Slot, write.NewVersion, write.State, write.Status, SqliteValues.Tags(write.Tags),
-            Due(write, now), SqliteValues.Micros(now), write.Start) == 1;
+            Due(write, now), SqliteValues.Micros(now), write.Start, ReadyAt(write), write.Place?.Lane) == 1;
     }
 
     private static bool Update(SqliteSession session, RecordWrite write, DateTimeOffset now)
@@ -74,20 +74,27 @@ internal static class SqliteWriter
         var tags = SqliteValues.Tags(write.Tags);
         // SQLite rewrites the index of every assigned column, changed or not. So most writes are tried without them first.
         if (!write.Due.Changes && session.Execute(
-            "update record set version = $1, state = $2, updated_at = $3 where kind = $4 and key = $5 and version = $6 and status = $7 and tags = $8",
-            write.NewVersion, write.State, micros, write.Key.Kind, write.Key.Key, write.ExpectedVersion, write.Status, tags) == 1)
+            """
+            update record set version = $1, state = $2, updated_at = $3
+            where kind = $4 and key = $5 and version = $6 and status = $7 and tags = $8 and ready_at is $9 and lane is $10
+            """,
+            write.NewVersion, write.State, micros, write.Key.Kind, write.Key.Key, write.ExpectedVersion, write.Status, tags,
+            ReadyAt(write), write.Place?.Lane) == 1)
         {
             return true;
         }
 
-        return session.Execute(
+        const string update =
             """
             update record set version = $1, state = $2, updated_at = $3, status = $7, tags = $8,
-                due_at = case $9 when 1 then $10 else due_at end, start = case $11 when 0 then start else $11 end
+                due_at = case $9 when 1 then $10 else due_at end, start = case $11 when 0 then start else $11 end,
+                ready_at = case $12 when 1 then ready_at else $13 end, lane = case $12 when 1 then lane else $14 end
             where kind = $4 and key = $5 and version = $6
-            """,
+            """;
+        return session.Execute(
+            update,
             write.NewVersion, write.State, micros, write.Key.Kind, write.Key.Key, write.ExpectedVersion, write.Status, tags,
-            write.Due.Changes ? 1 : 0, Due(write, now), write.Start) == 1;
+            write.Due.Changes ? 1 : 0, Due(write, now), write.Start, write.KeepsPlace ? 1 : 0, ReadyAt(write), write.Place?.Lane) == 1;
     }
 
     private static bool Delete(SqliteSession session, RecordWrite write)
@@ -117,6 +124,8 @@ internal static class SqliteWriter
                 SqliteValues.ReceiptBytes(write.Key, receipt.RequestId), SqliteValues.Bytes(receipt.BodyHash), receipt.Reply, SqliteValues.Micros(now + receipt.Retention));
         }
     }
+
+    private static long? ReadyAt(RecordWrite write) => write.ReadyAt is { } time ? SqliteValues.Micros(time) : null;
 
     private static long? Due(RecordWrite write, DateTimeOffset now) => write.Due.After is { } after ? SqliteValues.Micros(now + after) : null;
 }

@@ -18,6 +18,8 @@ internal interface IStoreDriver
 
     IEntryIndex Entries { get; }
 
+    IQueueScanner Queue { get; }
+
     IDatabaseEraser Eraser { get; }
 
     IEventSearch Events { get; }

@@ -52,7 +52,14 @@ internal sealed record StoredRecord
 internal sealed record StoredReceipt(string RequestId, Guid BodyHash, string Reply);
 
 /// <summary>A record whose due time has come.</summary>
-internal readonly record struct DueRecord(RecordKey Key, DateTimeOffset DueAt);
+internal readonly record struct DueRecord(RecordKey Key, DateTimeOffset DueAt)
+{
+    /// <summary>The status of the row, if a scan has found the record.</summary>
+    public string Status { get; init; } = "";
+
+    /// <summary>The tags of the row, if a scan has found the record.</summary>
+    public ImmutableArray<string> Tags { get; init; } = [];
+}
 
 /// <summary>
 /// Creates the primary key of a receipt: the first 16 bytes of SHA-256 over kind, key and request id, each followed by a NUL, which

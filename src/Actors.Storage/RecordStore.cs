@@ -81,6 +81,8 @@ internal sealed class RecordStore : IAsyncDisposable
     internal IStartIndex? Starts
         => Members.All(database => database.Starts is not null) ? new StoreStartIndex(_drivers, _queries, _router, _cipher) : null;
 
+    internal StoreQueue Queue => field ??= new StoreQueue(_drivers, _router);
+
     private IEnumerable<IStoreDriver> Members => Map.Members.Select(database => _drivers[database]);
 
     /// <summary>

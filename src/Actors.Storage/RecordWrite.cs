@@ -50,13 +50,19 @@ internal sealed record RecordWrite
     /// <summary>The tags to find the record by. They are indexed, so they should change rarely.</summary>
     public ImmutableArray<string> Tags { get; init; } = [];
 
+    /// <summary>The record's place in the queue of its kind; null if it is not in the queue.</summary>
+    internal QueuePlace? Place { get; init; }
+
     /// <summary>When a saga was started, in ticks, to find it by. A write that keeps the facets may leave the stored one.</summary>
     internal long Start { get; init; }
 
     /// <summary>The longest TTL of the leases in the state; zero if it has none.</summary>
     internal TimeSpan LongestLease { get; init; }
 
-    /// <summary>Whether the record already has this status and these tags, so that an update need not write them.</summary>
+    /// <summary>
+    /// Whether the record already has this status and these tags, so that an update need not write them. Such an update keeps the stored
+    /// place, whatever <see cref="Place"/> says.
+    /// </summary>
     public bool KeepsFacets { get; init; }
 
     public DueChange Due { get; init; }
@@ -80,6 +86,12 @@ internal sealed record RecordWrite
 
     /// <summary>The version of the record after the commit. For a deleted record, the new floor of its slot.</summary>
     public long NewVersion => checked(Math.Max(ExpectedVersion, Epoch ?? long.MinValue) + VersionStep);
+
+    /// <summary>Whether the write leaves the stored place as it is.</summary>
+    internal bool KeepsPlace => KeepsFacets && Action == WriteAction.Update;
+
+    /// <summary>The time of <see cref="Place"/> as it is stored.</summary>
+    internal DateTimeOffset? ReadyAt => Place is { } place ? QueuePlace.Truncate(place.ReadyAt) : null;
 
     /// <summary>Whether a database in this epoch must refuse the write as a conflict.</summary>
     internal bool IsOutdatedIn(long epoch) => Epoch is { } decided && decided != epoch;

@@ -27,6 +27,9 @@ internal class StoreRecords(RecordStore store) : StoreService(store)
     /// <summary>Returns the epoch of a record's database. Take it after the record was read, and set it in the record's writes.</summary>
     internal virtual long EpochOf(RecordKey key) => Store.EpochOf(key);
 
+    /// <summary>Returns the position of the database that has a key now; <see cref="SlotMap.None"/> while its slot moves.</summary>
+    internal virtual int DatabaseOf(RecordKey key) => Store.Map.ReaderOf(key);
+
     /// <summary>Returns zero if leases may be granted in this epoch, and otherwise an estimate of how long they may not.</summary>
     internal TimeSpan HoldLeft(long epoch) => StoreRecovery.Estimate(Store.HoldLeft(epoch));
 
@@ -58,6 +61,8 @@ internal sealed class StoreListings(RecordStore store) : StoreService(store)
     internal IStartIndex? Starts => Store.Starts;
 
     internal StoreEntries Entries => Store.Entries;
+
+    internal StoreQueue Queue => Store.Queue;
 
     /// <summary>False while a database has no table of tags.</summary>
     internal bool CanScanEntries => Entries.CanScan;

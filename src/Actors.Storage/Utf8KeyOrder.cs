@@ -14,7 +14,7 @@ internal sealed class Utf8KeyOrder : IComparer<RecordKey>
         return byKind != 0 ? byKind : Compare(x.Key, y.Key);
     }
 
-    private static int Compare(string x, string y)
+    internal static int Compare(string x, string y)
     {
         // Code point order equals UTF-8 byte order.
         var left = x.EnumerateRunes();

@@ -42,8 +42,16 @@ internal static class WriteRules
         }
 
         var wrong = ValidateFacet(write.Status, "status");
+        if (write.Place?.Lane is { } lane) wrong ??= ValidateLane(lane);
         foreach (var tag in write.Tags) wrong ??= ValidateFacet(tag, "tag", EntryTags.IsEntry(tag) ? EntryTags.LengthMax : FacetLengthMax);
         return wrong;
+    }
+
+    private static string? ValidateLane(string lane)
+    {
+        var bytes = Encoding.UTF8.GetByteCount(lane);
+        if (bytes > QueuePlace.LaneBytesMax) return $"the lane has {bytes} bytes, but the maximum is {QueuePlace.LaneBytesMax}";
+        return ValidateText(lane, "lane");
     }
 
     private static int CountTagsOfUser(RecordWrite write)

@@ -14,7 +14,8 @@ internal static class StoreObjects
     private const int FirstUserOid = 16384;
 
     private static readonly string[] Tables = [.. DatabaseContents.Tables, "record_tag", "meta"];
-    private static readonly string[] Indexes = ["record_due", "record_status", "record_tags", "record_start", "receipt_expiry"];
+    private static readonly string[] Indexes =
+        ["record_due", "record_status", "record_tags", "record_start", "record_ready", "record_lane", "receipt_expiry"];
     private static readonly string[] Functions =
         ["check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()"];
     private static readonly string[] Triggers =

@@ -24,7 +24,7 @@ internal sealed record MovedTable(string Table, string Name, string Mark, string
         "version, updated_at",
         "state",
         "kind, key",
-        ["slot", "version", "state", "status", "due_at", "tags", "updated_at", "start"]);
+        ["slot", "version", "state", "status", "due_at", "tags", "updated_at", "start", "ready_at", "lane"]);
 
     /// <summary>The name of a receipt without a unit is null.</summary>
     internal static MovedTable Receipts { get; } = new(

@@ -13,7 +13,8 @@ internal sealed record ImportTable(string Name, string Content, IReadOnlyList<Im
         [
             new("kind", ImportType.Text), new("key", ImportType.Text), new("slot", ImportType.Slot), new("version", ImportType.Number),
             new("state", ImportType.Text), new("status", ImportType.Text), new("tags", ImportType.Tags), new("due_at", ImportType.Instant),
-            new("updated_at", ImportType.Instant), new("start", ImportType.Number),
+            new("updated_at", ImportType.Instant), new("start", ImportType.Number), new("ready_at", ImportType.Instant),
+            new("lane", ImportType.Text),
         ]);
 
     internal static ImportTable Floors { get; } = new(

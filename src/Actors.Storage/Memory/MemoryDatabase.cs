@@ -34,6 +34,8 @@ internal sealed class MemoryDatabase : IRecordDatabase, IStoreDriver
 
     IEntryIndex IStoreDriver.Entries => _entries;
 
+    IQueueScanner IStoreDriver.Queue => new MemoryQueueScanner(_tables.Queue, _gate, _clock);
+
     IDatabaseEraser IStoreDriver.Eraser => new MemoryEraser(_tables, _gate);
 
     IEventSearch IStoreDriver.Events => new MemoryEventSearch(_tables, _gate);

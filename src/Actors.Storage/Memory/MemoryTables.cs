@@ -18,6 +18,8 @@ internal sealed class MemoryTables
     private readonly List<StoredEvent> _events = [];
     private FeedPosition _floor;
 
+    internal MemoryQueue Queue { get; } = new();
+
     internal List<StoredEvent> Events => _events;
 
     internal Dictionary<Guid, (StoredReceipt Receipt, DateTimeOffset ExpiresAt)> Receipts => _receipts;
@@ -53,6 +55,7 @@ internal sealed class MemoryTables
         {
             _records.Remove(write.Key);
             _starts.Remove(write.Key);
+            Queue.Set(write.Key, place: null);
             _floors[(write.Key.Kind, write.Key.Slot)] = Math.Max(FloorOf(write.Key), write.NewVersion);
         }
         else
@@ -73,7 +76,7 @@ internal sealed class MemoryTables
     internal IEnumerable<DueRecord> Due(SlotRange slots, DateTimeOffset now, TimeSpan ahead) => _due
         .TakeWhile(due => due.DueAt <= now + ahead)
         .Where(due => slots.Contains(due.Key.Slot) && (due.DueAt <= now || StoredKind.Of(due.Key.Kind).WakesEarly))
-        .Select(due => new DueRecord(due.Key, due.DueAt));
+        .Select(due => new DueRecord(due.Key, due.DueAt) { Status = _records[due.Key].Status, Tags = _records[due.Key].Tags });
 
     internal IEnumerable<StoredRecord> Matching(RecordQuery query)
         => _records.Values.Where(record =>
@@ -142,6 +145,7 @@ internal sealed class MemoryTables
             UpdatedAt = now,
         };
         if (write.Start != StartQuery.Unknown) _starts[write.Key] = write.Start;
+        if (!write.KeepsPlace) Queue.Set(write.Key, write.Place);
         if (dueAt is { } due) _due.Add((due, write.Key));
         foreach (var entry in EntriesOf(write.Key, write.Tags)) _entries.Add(entry);
     }

@@ -25,6 +25,8 @@ internal abstract class DatabaseDecorator(IRecordDatabase inner) : IRecordDataba
 
     IEntryIndex IStoreDriver.Entries => _driver.Entries;
 
+    IQueueScanner IStoreDriver.Queue => _driver.Queue;
+
     IDatabaseEraser IStoreDriver.Eraser => _driver.Eraser;
 
     IEventSearch IStoreDriver.Events => _driver.Events;

@@ -10,7 +10,7 @@ namespace Actors.Upgrades;
 /// </summary>
 internal sealed partial class ListIndexBuilder(NpgsqlDataSource source, PostgresStorageOptions options, ILogger logger) : IAsyncDisposable
 {
-    private const long AdvisoryLock = 0x4163746F72734C; // "ActorsL"
+    internal const long AdvisoryLock = 0x4163746F72734C; // "ActorsL"
 
     private const string HasTable = "select to_regclass('actors.record_tag') is not null";
     private const string IsMarked = "select exists (select from actors.meta where key = 'list_indexes')";
