@@ -1,5 +1,4 @@
 using Actors.Hosting;
-using Actors.Storage.Queries;
 using Actors.Upgrades;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -179,12 +178,11 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
         {
             var due =
                 $"""
-                (select kind, key, status, slot,
-                    case when starts_with(tags[cardinality(tags)], chr(1) || '{QueuedEntry.Index}')
-                        then to_timestamp(0)
-                            + left(split_part(tags[cardinality(tags)], '/', 3), {QueuedEntry.TimeLength})::bigint * interval '1 microsecond'
-                        else due_at end as due_at
-                from actors.record where due_at is not null) r where r.due_at <= now()
+                (select kind, key, status, slot, coalesce({LegacyQueueTags.TimeInPostgres}, least(due_at, ready_at)) as due_at
+                from actors.record where due_at is not null
+                union all
+                select kind, key, status, slot, ready_at from actors.record where ready_at is not null and due_at is null) r
+                where r.due_at <= now()
                 """;
             if (layout is null) return Sql.Command(DueGroup.Query(due));
             var held = $"{due} and substr($1, {OwnedRows.UnitOf("r")} + 1, 1) = '1'";

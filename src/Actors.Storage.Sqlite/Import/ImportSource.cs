@@ -100,8 +100,16 @@ internal sealed class ImportSource : IDisposable
     /// <exception cref="StoreTaskException">PostgreSQL cannot store a value.</exception>
     internal IEnumerable<object?[]> Read(ImportTable table)
     {
-        var columns = table.Columns.Select(column => column.Type == ImportType.Transaction ? "0" : column.Name);
+        // A file that an earlier release has retired is not migrated, so it can lack nullable columns.
+        var stored = _session.Rows("select name from pragma_table_info($1)", row => row.GetString(0), table.Name).ToHashSet();
+        var columns = table.Columns.Select(ExpressionOf);
         return _session.Rows($"select {string.Join(", ", columns)} from {table.Name}", row => ImportValues.ReadRow(row, table));
+
+        string ExpressionOf(ImportColumn column)
+        {
+            if (column.Type == ImportType.Transaction) return "0";
+            return stored.Contains(column.Name) ? column.Name : "null";
+        }
     }
 
     internal void Retire(Retirement retirement) => retirement.Write(_session);

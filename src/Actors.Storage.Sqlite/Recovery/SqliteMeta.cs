@@ -1,6 +1,6 @@
 using System.Globalization;
 using Actors.Hosting;
-using Actors.Storage.Queries;
+using Actors.Upgrades;
 using Microsoft.Data.Sqlite;
 
 namespace Actors.Storage.Sqlite;
@@ -70,14 +70,12 @@ internal static class SqliteMeta
 
     internal static IReadOnlyList<DueGroup> CountDue(SqliteSession session, DateTimeOffset now)
     {
-        var afterIndex = $"substr(last_tag, {QueuedEntry.Index.Length + 2})";
         var query = DueGroup.Query(
             $"""
-            (select kind, key, status,
-                case when instr(last_tag, char(1) || '{QueuedEntry.Index}') = 1
-                    then cast(substr({afterIndex}, instr({afterIndex}, '/') + 1, {QueuedEntry.TimeLength}) as integer)
-                    else due_at end as due_at
-            from (select kind, key, status, due_at, tags ->> '$[#-1]' as last_tag from record where due_at is not null)) r
+            (select kind, key, status, coalesce({LegacyQueueTags.TimeInSqlite}, min(due_at, ready_at), due_at) as due_at
+            from record where due_at is not null
+            union all
+            select kind, key, status, ready_at from record where ready_at is not null and due_at is null) r
             where r.due_at <= $1
             """);
         return DueGroup.Of(session.Rows(query, row => (DueRecordOf(row), row.GetString(3), row.GetInt64(4)), SqliteValues.Micros(now)));

@@ -39,6 +39,7 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
             Status = "running",
             Tags = ["a,b", "\"q\"", "NULL", "ü"],
             Start = 1234,
+            Place = new QueuePlace(DateTimeOffset.UnixEpoch.AddTicks(1230), "läne"),
             Due = DueChange.In(TimeSpan.FromHours(1)),
             Events = [new("first", "{}", "ada") { Metadata = """{"context":{"tenant":"é"}}""" }, new("second", "[1]")],
             Receipts = [new("request", Guid.NewGuid(), "reply", TimeSpan.FromHours(1))],
@@ -71,6 +72,8 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
         Assert.Equal(4, (await _target.QueryAsync("select tag from record_tag")).Count);
 
         await using var store = await OpenAsync(_target);
+        var queued = await store.Queue.ScanAsync(0, [new QueueScan(Kept.Kind, Limit: 5)], Cancel);
+        Assert.Equal([new QueuedRecord(Kept.Key, DateTimeOffset.UnixEpoch.AddTicks(1230), "läne")], queued.Found[0]);
         await store.CommitAsync(Write(Kept, WriteAction.Update, 1) with { Events = [new("third", "{}")] });
         var rest = await store.ReadFeedAsync(FeedCursor.TryParse(before.Events[0].Cursor)!, new FeedFilter(), 10, Cancel);
         Assert.Equal([("second", 3), ("third", 4)], rest.Events.Select(read => (read.Event.Type, read.Event.Position.Row)));
@@ -154,6 +157,18 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
         await ImportAsync();
         await ImportAsync();
         Assert.Equal(before.Events, (await ReadAsync(_target)).Events);
+    }
+
+    [Fact]
+    public async Task An_interrupted_import_of_a_file_without_the_queue_can_be_repeated()
+    {
+        await InterruptAsync("Committing");
+        await _file.QueryAsync(
+            "drop index record_ready; drop index record_lane; alter table record drop ready_at; alter table record drop lane");
+
+        await ImportAsync();
+
+        Assert.Equal([Kept.Key], await _target.QueryAsync("select key from record where ready_at is null and lane is null"));
     }
 
     [Fact]

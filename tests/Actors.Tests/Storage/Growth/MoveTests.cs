@@ -28,6 +28,7 @@ public sealed class MoveTests(SharedPostgres postgres)
             Tags = ["a,\"b\"", "NULL", "\u0001entry"],
             Start = n + 1,
             Due = DueChange.In(TimeSpan.FromTicks(n * 1234567)),
+            Place = n % 3 == 0 ? null : new QueuePlace(DateTimeOffset.UnixEpoch.AddTicks(n * 1234567), n % 3 == 1 ? "" : "é \"lane"),
         })));
         var before = await store.SqlAsync(0, rows);
 
@@ -108,7 +109,7 @@ public sealed class MoveTests(SharedPostgres postgres)
     }
 
     [Fact]
-    public async Task Every_list_count_and_due_scan_has_each_record_once_at_every_step()
+    public async Task Every_list_count_and_scan_has_each_record_once_at_every_step()
     {
         const int count = 200;
         const string index = "0123456789abcdef";
@@ -128,6 +129,7 @@ public sealed class MoveTests(SharedPostgres postgres)
             Tags = n % 2 == 0 ? ["all", $"{EntryTags.Values(index)}{n}"] : ["all"],
             Start = n + 1,
             Due = DueChange.In(TimeSpan.Zero),
+            Place = new QueuePlace(DateTimeOffset.UnixEpoch, "lane"),
         })));
         await store.PlanAsync(PlanAction.Add, 1);
 
@@ -142,6 +144,12 @@ public sealed class MoveTests(SharedPostgres postgres)
             // Between its two owners, a slot makes lists wait.
             if (!(await store.ViewAsync()).IsWhole) continue;
             var indexed = await reader.Port.Entries!.ReadAsync(entries, Cancel);
+
+            // That read has brought the reader's map up to date. A scan of the queue would refuse an outdated one.
+            QueueScan[] scans = [new(all.Kind, Limit: 1000), new(all.Kind, Limit: 1000) { Lane = "lane" }];
+            var queue = reader.Store.Queue;
+            var queued = await Task.WhenAll(queue.Owners.Select(database => queue.ScanAsync(database, scans, Cancel)));
+            var waiting = await Task.WhenAll(queue.Owners.Select(database => queue.CountAsync(database, all.Kind, Cancel)));
             long[] found =
             [
                 (await reader.Store.ListAsync(all, Cancel)).Count,
@@ -153,6 +161,10 @@ public sealed class MoveTests(SharedPostgres postgres)
                 indexed.Sum(read => read.Count + read.Marked.Records.Count),
                 indexed.Sum(read => read.Page.Records.Count) * 2,
                 (await Task.WhenAll(reader.Store.ScanDue(SlotRange.All, 1000, Cancel))).Sum(due => due.Count),
+                queued.Sum(answer => answer.Found[0].Count),
+                queued.Sum(answer => answer.Found[1].Count),
+                waiting.Sum(counts => counts.Ready),
+                await reader.Store.CountAsync(all with { Tag = "all" }, Cancel),
             ];
             Assert.Equal(Enumerable.Repeat((long)count, found.Length), found);
         }
