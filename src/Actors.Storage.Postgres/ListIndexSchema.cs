@@ -18,7 +18,7 @@ internal static class ListIndexSchema
         $"""
         alter table actors.record add column start bigint not null default 0;
         create table actors.record_tag (tag text collate "C" not null, kind text collate "C" not null, key text collate "C" not null,
-            primary key (tag, kind, key));
+            primary key (tag, kind, key)) with ({PostgresSchema.EarlyVacuum});
         create function actors.index_tags() returns trigger
         language plpgsql security definer set search_path = pg_catalog, pg_temp as $function$
         begin
@@ -64,12 +64,7 @@ internal static class ListIndexSchema
         """;
 
     /// <summary>Whether the table of tags has all records that the query can find.</summary>
-    internal static bool Lists(RecordQuery query)
-    {
-        if (query.Tag is not { } tag) return false;
-        var mayHaveKind = query.KindIsPrefix || query.Kind.StartsWith(UnlistedKind, StringComparison.Ordinal);
-        return !(mayHaveKind && tag.StartsWith(UnlistedTag, StringComparison.Ordinal));
-    }
+    internal static bool Lists(RecordQuery query) => query.Tag is not null && !UnlistedTags.MayMatch(query);
 
     private static string HasTags(string row)
         => $"cardinality({row}.tags) > 1 or not (starts_with({row}.tags[1], '{UnlistedTag}') and starts_with({row}.kind, '{UnlistedKind}'))"

@@ -22,7 +22,7 @@ internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedD
     private readonly PostgresStorageOptions _options;
     private readonly PostgresFeed _feed;
     private readonly ListIndexBuilder _indexes;
-    private readonly QueueIndexBuilder _queueIndexes;
+    private readonly RecordIndexBuilder _recordIndexes;
     private readonly MetadataColumn _metadata;
     private readonly PostgresSiloMarks _marks;
     private readonly ClockWatch _clock;
@@ -53,7 +53,7 @@ internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedD
         _metadata = new MetadataColumn(options, _logger);
         _feed = new PostgresFeed(_member.Reads, _member.Guard, _metadata, options.HalfSentAge);
         _indexes = new ListIndexBuilder(_sources.Start, options, _logger);
-        _queueIndexes = new QueueIndexBuilder(options, _logger);
+        _recordIndexes = new RecordIndexBuilder(options, _logger);
         _marks = new PostgresSiloMarks(options, _member.Place, () => _member.Guard.IsAwaited);
         _clock = new ClockWatch(_member.Place, _time, _logger);
         _reserve = new DiskReserve(_member.Reads, _time, _logger);
@@ -92,7 +92,7 @@ internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedD
             await _metadata.StartAsync(connection, cancel).ConfigureAwait(false);
             await _member.Guard.OpenAsync(connection, cancel).ConfigureAwait(false);
             await _member.UpdateFenceAsync(connection, cancel).ConfigureAwait(false);
-            await _queueIndexes.StartAsync(connection, cancel).ConfigureAwait(false);
+            await _recordIndexes.StartAsync(connection, cancel).ConfigureAwait(false);
         }
     }
 
@@ -175,7 +175,7 @@ internal sealed class PostgresDatabase : IRecordDatabase, IStoreDriver, IMarkedD
     {
         await _metadata.DisposeAsync().ConfigureAwait(false);
         await _indexes.DisposeAsync().ConfigureAwait(false);
-        await _queueIndexes.DisposeAsync().ConfigureAwait(false);
+        await _recordIndexes.DisposeAsync().ConfigureAwait(false);
         await _commits.DisposeAsync().ConfigureAwait(false);
         await _marks.DisposeAsync().ConfigureAwait(false);
         await _sources.DisposeAsync().ConfigureAwait(false);

@@ -5,6 +5,8 @@ namespace Actors.Storage.Postgres;
 /// <summary>Builds the queries of listings from their conditions.</summary>
 internal sealed class PostgresListing
 {
+    private const string PlanForAllMatches = $"{PostgresPages.PlanForValues}, set_config('enable_seqscan', 'on', true)";
+
     private readonly ListConditions _where = new();
     private readonly string _from = "actors.record r";
     private readonly string _key = "r";
@@ -20,16 +22,20 @@ internal sealed class PostgresListing
             _key = "t";
             _where.And($"t.tag = {_where.Argument(query.Tag!)} and t.tag = any (r.tags)");
         }
-        else if (query.Tag is { } tag)
+        else if (UnlistedTags.Lists(query))
         {
             _sorts = true;
-            _where.And($"r.tags <> '{{}}' and r.tags @> array[{_where.Argument(tag)}]");
+            _where.And(UnlistedTags.Match(_where.Argument(query.Tag!)));
+        }
+        else if (query.Tag is { } tag)
+        {
+            _where.And($"{_where.Argument(tag)} = any (r.tags)");
         }
 
         _where.Match(query, _key);
         if (query.Viewer is { } viewer) _where.And(OwnerTags.InPostgres(_where.Argument(viewer)));
 
-        // The partial indexes omit rows without a status or tags, and are only used if the query does too.
+        // The partial index omits rows without a status, and is only used if the query does too.
         if (query.Status is { Length: > 0 }) _where.And("r.status <> ''");
     }
 
@@ -68,30 +74,48 @@ internal sealed class PostgresListing
     internal static async Task<long> CountAsync(
         GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
-        var listing = ForCount(query, hasTagTable);
+        var listing = await ForCountAsync(source, query, hasTagTable, cancellationToken).ConfigureAwait(false);
         var compose = listing.Counted(query, "count(*)", grouping: "");
         var counting = PostgresPages.ReadAsync(
             source, listing.PlanOfCount(query), query.Share, compose, row => row.GetInt64(0), cancellationToken);
         return (await counting.ConfigureAwait(false))[0];
     }
 
-    internal static Task<IReadOnlyList<StatusCount>> CountByStatusAsync(
+    internal static async Task<IReadOnlyList<StatusCount>> CountByStatusAsync(
         GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
     {
-        var listing = ForCount(query, hasTagTable);
+        var listing = await ForCountAsync(source, query, hasTagTable, cancellationToken).ConfigureAwait(false);
         listing._where.And("r.status <> ''");
         var compose = listing.Counted(query, "kind, status, count(*)", "group by kind, status");
-        return PostgresPages.ReadAsync(source, listing.PlanOfCount(query), query.Share, compose, Read, cancellationToken);
+        return await PostgresPages.ReadAsync(source, listing.PlanOfCount(query), query.Share, compose, Read, cancellationToken)
+            .ConfigureAwait(false);
 
         static StatusCount Read(NpgsqlDataReader row) => new(row.GetString(0), row.GetString(1), row.GetInt64(2));
     }
 
-    // To count all records of a tag, the index of the array is faster than a look-up for each.
-    private static PostgresListing ForCount(RecordQuery query, bool hasTagTable)
-        => new(query with { After = null, Before = null }, hasTagTable && query.CountMax is not null);
+    private static async Task<PostgresListing> ForCountAsync(
+        GuardedSource source, RecordQuery query, bool hasTagTable, CancellationToken cancellationToken)
+    {
+        var all = query with { After = null, Before = null };
+        if (!hasTagTable || !ListIndexSchema.Lists(all) || all.CountMax is not null) return new PostgresListing(all, hasTagTable);
+        return new PostgresListing(all, hasTagTable: await IsRareAsync(source, all, cancellationToken).ConfigureAwait(false));
+    }
+
+    // Looking one record up costs about as much as scanning one page. So a tag with more records than the table has pages is scanned for.
+    private static async Task<bool> IsRareAsync(GuardedSource source, RecordQuery query, CancellationToken cancellationToken)
+    {
+        const string pages = "pg_relation_size('actors.record') / current_setting('block_size')::int";
+        var where = new ListConditions();
+        where.And($"t.tag = {where.Argument(query.Tag!)}");
+        where.Match(query with { Status = null }, "t");
+        var sql = $"select not exists (select from actors.record_tag t where {where} offset {pages})";
+        var asking = PostgresPages.ReadAsync(
+            source, PostgresPages.PlanInIndexOrder, share: null, _ => Command(sql, where), row => row.GetBoolean(0), cancellationToken);
+        return (await asking.ConfigureAwait(false))[0];
+    }
 
     // A bitmap scan reads all matches before it returns the first.
-    private string PlanOfCount(RecordQuery query) => query.CountMax is null ? PostgresPages.PlanForValues : Plan;
+    private string PlanOfCount(RecordQuery query) => query.CountMax is null ? PlanForAllMatches : Plan;
 
     private Func<bool, NpgsqlBatchCommand> Counted(RecordQuery query, string columns, string grouping)
     {
@@ -102,6 +126,8 @@ internal sealed class PostgresListing
             """);
     }
 
-    private NpgsqlBatchCommand Command(string sql)
-        => Sql.Command(sql, [.. _where.Arguments.Select(value => value is int number ? Sql.Long(number) : Sql.Text((string)value))]);
+    private NpgsqlBatchCommand Command(string sql) => Command(sql, _where);
+
+    private static NpgsqlBatchCommand Command(string sql, ListConditions where)
+        => Sql.Command(sql, [.. where.Arguments.Select(value => value is int number ? Sql.Long(number) : Sql.Text((string)value))]);
 }

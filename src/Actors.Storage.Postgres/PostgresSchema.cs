@@ -12,6 +12,27 @@ namespace Actors.Storage.Postgres;
 /// </summary>
 internal static class PostgresSchema
 {
+    /// <summary>
+    /// The setting of the tables whose dead rows lie in front of scans. By default, autovacuum waits until a fifth of a table is dead.
+    /// </summary>
+    internal const string EarlyVacuum = "autovacuum_vacuum_scale_factor = 0.02";
+
+    // An operator's own value stays.
+    private const string VacuumEarlier =
+        $"""
+        do $$
+        declare
+            target regclass;
+        begin
+            for target in
+                select oid from pg_class where oid in ('actors.record'::regclass, to_regclass('actors.record_tag'))
+                    and not exists (select from unnest(reloptions) o where starts_with(o, 'autovacuum_vacuum_scale_factor='))
+            loop
+                execute format('alter table %s set ({EarlyVacuum})', target);
+            end loop;
+        end $$;
+        """;
+
     // Columns that change with every write (version, state, updated_at) are in no index, and the fillfactor leaves room on
     // the page: so a hot write is heap-only. PostgreSQL compares indexed values, so assigning an equal one costs nothing.
     // Every further index is partial: none can pass for the primary key in a plan made while the table was tiny.
@@ -40,7 +61,14 @@ internal static class PostgresSchema
         // Not null, because a first null in a row would cost more than an empty text.
         "alter table actors.event add column if not exists by text not null default '';",
         PostgresUpgrade.Step,
-        QueueSchema.Step,
+        // It rewrites no row. A GIN index keeps every key that it has ever had, so record_tags would grow with each unique tag.
+        $"""
+        alter table actors.record add column if not exists ready_at timestamptz, add column if not exists lane text collate "C";
+        drop index if exists actors.record_tags;
+        {UnlistedTags.CreateFunction}
+        {RecordIndexes.CreateIfSmall}
+        {VacuumEarlier}
+        """,
     ];
 
     internal static int Latest => Steps.Length;

@@ -35,7 +35,7 @@ internal sealed record StoredKind(string Name)
     /// <summary>Whether <see cref="IStartIndex"/> has it.</summary>
     internal bool HasSortKey { get; init; }
 
-    /// <summary>How a tag begins that all its records have and no list asks for, so that it is not worth an index entry.</summary>
+    /// <summary>How a tag begins that most of its records have, each at most once. It is not worth a row in the table of tags.</summary>
     internal string? UnlistedTag { get; init; }
 
     /// <summary>A tag that does not count against the limit of a user's tags.</summary>

@@ -15,9 +15,9 @@ internal static class StoreObjects
 
     private static readonly string[] Tables = [.. DatabaseContents.Tables, "record_tag", "meta"];
     private static readonly string[] Indexes =
-        ["record_due", "record_status", "record_tags", "record_start", "record_ready", "record_lane", "receipt_expiry"];
+        ["record_due", "record_status", "record_tags", "record_start", "receipt_expiry", .. RecordIndexes.All.Select(index => index.Name)];
     private static readonly string[] Functions =
-        ["check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()"];
+        ["check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()", UnlistedTags.Function];
     private static readonly string[] Triggers =
     [
         "record_tag_insert", "record_tag_update", "record_tag_delete", "refuse_earlier_build",
@@ -48,7 +48,7 @@ internal static class StoreObjects
         .. MoveLogSchema.Triggers.Select(trigger => $"trigger {trigger.Name} on actors.{trigger.Table}"),
         $"function actors.{MoveLogSchema.Function}",
 
-        .. Functions.Select(function => $"function actors.{function.Replace("text, ", "pg_catalog.text,", StringComparison.Ordinal)}"),
+        .. Functions.Select(function => $"function actors.{Qualify(function)}"),
         .. Triggers.Select(trigger => $"trigger {trigger} on actors.record"),
         $"sequence actors.{Sequence}",
     ];
@@ -97,4 +97,7 @@ internal static class StoreObjects
             and oid not in ({OurTables}) and relname <> '{Sequence}'
         union select '--exclude-table=actors."' || name || '"' from unnest(array['{string.Join("', '", MoveLogSchema.Tables)}']) name
         """);
+
+    private static string Qualify(string function)
+        => function.Replace("(text", "(pg_catalog.text", StringComparison.Ordinal).Replace(", ", ",", StringComparison.Ordinal);
 }

@@ -19,6 +19,7 @@ public sealed class ListIndexUpgradeTests(SharedPostgres postgres)
     public async Task An_open_transaction_delays_the_indexes_but_not_the_start_or_writes()
     {
         using var copy = await StoreCopy.OfAsync(Released, postgres);
+        await copy.RunStepsAsync();
         await InsertAsync(copy, "before");
         await using var store = new RecordStore([copy.CreateDatabase()], new RecordStoreOptions(), TimeProvider.System);
         await using (var user = await copy.ConnectAsync())
@@ -80,6 +81,7 @@ public sealed class ListIndexUpgradeTests(SharedPostgres postgres)
     public async Task A_user_with_rights_on_the_released_tables_only_can_start_write_and_list(bool isUpgraded)
     {
         using var copy = await StoreCopy.OfAsync(Released, postgres);
+        await copy.RunStepsAsync();
         var role = $"silo_{Guid.NewGuid():N}";
         await copy.QueryAsync(
             $"create role {role}; grant usage on schema actors to {role}; grant all on all tables in schema actors to {role}");

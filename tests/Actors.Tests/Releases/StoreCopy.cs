@@ -6,6 +6,7 @@ using Actors.Storage.Sqlite;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 
 namespace Actors.Tests.Releases;
@@ -68,6 +69,13 @@ internal sealed class StoreCopy(string? postgres) : IDisposable
     {
         await using var database = CreateDatabase();
         await database.MigrateAsync(SlotRange.All, Cancel);
+    }
+
+    /// <summary>Runs only the steps of PostgreSQL's schema, which need the owner and wait for open transactions.</summary>
+    internal async Task RunStepsAsync()
+    {
+        await using var connection = (NpgsqlConnection)await ConnectAsync();
+        await PostgresSchema.MigrateAsync(connection, SlotRange.All, new PostgresStorageOptions(), NullLogger.Instance, Cancel);
     }
 
     internal async Task<DbConnection> ConnectAsync()

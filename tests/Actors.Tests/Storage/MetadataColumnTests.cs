@@ -56,6 +56,7 @@ public sealed class MetadataColumnTests(SharedPostgres postgres)
     public async Task A_silo_that_may_not_add_the_column_reads_the_contexts_that_another_one_writes()
     {
         using var copy = await StoreCopy.OfAsync(Released, postgres);
+        await copy.RunStepsAsync();
         var role = $"silo_{Guid.NewGuid():N}";
         await copy.QueryAsync(
             $"create role {role}; grant usage on schema actors to {role}; grant all on all tables in schema actors to {role}");

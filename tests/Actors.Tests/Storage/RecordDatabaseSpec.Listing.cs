@@ -6,6 +6,34 @@ namespace Actors.Tests.Storage;
 public abstract partial class RecordDatabaseSpec
 {
     [Fact]
+    public async Task A_common_and_a_rare_tag_are_counted_by_status()
+    {
+        var common = Enumerable.Range(0, 50).Select(number => Insert(Key($"k{number}")) with { Status = "a", Tags = ["common"] });
+        await CommitAsync([.. common, Insert(Key("rare")) with { Status = "b", Tags = ["rare", "common"] }, Insert(Key("plain"))]);
+        var query = new RecordQuery { Kind = Kind, Tag = "common" };
+
+        Assert.Equal(51, await Store.CountAsync(query, Cancel));
+        Assert.Equal([new(Kind, "a", 50), new(Kind, "b", 1)], (await Store.CountByStatusAsync(query, Cancel)).OrderBy(one => one.Status));
+        Assert.Equal([new(Kind, "b", 1)], await Store.CountByStatusAsync(query with { Tag = "rare" }, Cancel));
+    }
+
+    [Theory]
+    [InlineData("saga/a", false, 1)]
+    [InlineData("saga/", true, 2)]
+    [InlineData("s", true, 3)]
+    [InlineData("shop", false, 1)]
+    public async Task The_tag_of_a_version_finds_records_of_every_kind(string kind, bool isPrefix, int expected)
+    {
+        string[] kinds = ["saga/a", "saga/b", "shop"];
+        await CommitAsync([.. kinds.Select(one => Insert(RecordKey.Create(one, "old")) with { Tags = ["x", "version:1", "y"] })]);
+        await CommitAsync([.. kinds.Select(one => Insert(RecordKey.Create(one, "new")) with { Tags = ["version:10"] })]);
+        var query = new RecordQuery { Kind = kind, KindIsPrefix = isPrefix, Tag = "version:1" };
+
+        Assert.Equal(Enumerable.Repeat("old", expected), (await Store.ListAsync(query, Cancel)).Select(record => record.Key.Key));
+        Assert.Equal(expected, await Store.CountAsync(query, Cancel));
+    }
+
+    [Fact]
     public async Task A_listing_comes_in_byte_order_page_by_page()
     {
         string[] keys = ["", "\uFFFD", "\U0001F600", "a", "a%", "a%b", "a_", "ab", "aé", "b", "é", "z", "\uE000", "\uD7FF", "\U0010FFFF", "\U0010FFFFx"];

@@ -5,10 +5,10 @@ using Npgsql;
 namespace Actors.Upgrades;
 
 /// <summary>
-/// Adds the indexes of <see cref="QueueSchema"/> to a large database, in the background. One silo builds, and the others take over if it
-/// stops. Scans are correct without the indexes, so nothing waits for this.
+/// Adds <see cref="RecordIndexes"/> to a large database, in the background. One silo builds, and another one takes over if it stops.
+/// Queries are correct without the indexes, so nothing waits for this.
 /// </summary>
-internal sealed partial class QueueIndexBuilder(PostgresStorageOptions options, ILogger logger) : IAsyncDisposable
+internal sealed partial class RecordIndexBuilder(PostgresStorageOptions options, ILogger logger) : IAsyncDisposable
 {
     private const string IsValid = "select indisvalid from pg_index where indexrelid = to_regclass('actors.' || $1)";
 
@@ -39,7 +39,7 @@ internal sealed partial class QueueIndexBuilder(PostgresStorageOptions options, 
         NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         List<(string Name, string Definition)> missing = [];
-        foreach (var index in QueueSchema.Indexes)
+        foreach (var index in RecordIndexes.All)
         {
             var isValid = await Sql.ScalarAsync(connection, IsValid, cancellationToken, Sql.Text(index.Name)).ConfigureAwait(false);
             if (isValid is not true) missing.Add(index);
@@ -67,10 +67,14 @@ internal sealed partial class QueueIndexBuilder(PostgresStorageOptions options, 
                 // The silo stops. Another one continues.
                 return;
             }
+            catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.DeadlockDetected)
+            {
+                // A mover has begun to build an index too. The next attempt waits for it.
+            }
             catch (Exception exception)
             {
                 LogFailed(exception.Message);
-                if (exception is PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege }) pause = PauseAfterError;
+                pause = PauseAfterError;
             }
 
             await Task.Delay(pause, TimeProvider.System, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -80,6 +84,9 @@ internal sealed partial class QueueIndexBuilder(PostgresStorageOptions options, 
     /// <summary>Returns false while another session builds an index.</summary>
     private async Task<bool> TryBuildAsync(NpgsqlConnection connection)
     {
+        // The server ends the session of a silo that freezes between two statements, and with it the lock.
+        await RunAsync("set idle_session_timeout = 30000").ConfigureAwait(false);
+
         // Two concurrent builds on one table would wait for each other.
         if (await RunAsync($"select pg_try_advisory_lock({ListIndexBuilder.AdvisoryLock})").ConfigureAwait(false) is not true) return false;
 
@@ -88,7 +95,7 @@ internal sealed partial class QueueIndexBuilder(PostgresStorageOptions options, 
         foreach (var (name, definition) in await FindMissingAsync(connection, _stopping.Token).ConfigureAwait(false))
         {
             await RunAsync($"drop index concurrently if exists actors.{name}").ConfigureAwait(false);
-            await RunAsync($"create index concurrently {definition}").ConfigureAwait(false);
+            await RunAsync($"create index concurrently {name} {definition}").ConfigureAwait(false);
         }
 
         LogBuilt(connection.Database);
@@ -107,7 +114,7 @@ internal sealed partial class QueueIndexBuilder(PostgresStorageOptions options, 
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Jobs start slowly, because their indexes cannot be added: {Fault}. Retrying. "
+        Message = "Jobs start slowly, because their indexes cannot be added: {Fault}. Retrying in a minute. "
             + "If a right is missing, start one silo as the owner of the tables.")]
     private partial void LogFailed(string fault);
 }
