@@ -51,7 +51,7 @@ internal sealed class OutboxInstruments
     /// </summary>
     internal static Activity? HideQueries() => Source.HasListeners() ? HiddenQueries.Start() : null;
 
-    internal void Count(string outcome) => _messages.Add(1, _context, new("outcome", outcome));
+    internal void Count(string outcome, int messages = 1) => _messages.Add(messages, _context, new("outcome", outcome));
 
     private IEnumerable<Measurement<double>> Measure(Func<OutboxCensus, double> value)
         => _status().Census is { } census ? [new Measurement<double>(value(census), _context)] : [];

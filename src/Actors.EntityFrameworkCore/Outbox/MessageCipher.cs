@@ -17,9 +17,14 @@ internal sealed class MessageCipher(SecretKeys keys)
     {
         if (!message.Body.Contains(TextCipher.Mark, StringComparison.Ordinal)) return;
 
-        var content = JsonSerializer.Serialize(message.Content, JsonSerializerOptions.Web);
-        var encrypted = keys.Encrypt(NameOf(message), content, $"The outbox message for {message.Title}");
-        if (encrypted is not null) message.StoreEncrypted(encrypted);
+        if (EncryptFor(message, message.Id) is { } encrypted) message.StoreEncrypted(encrypted);
+    }
+
+    /// <summary>Returns the body to store if a message that this process has read gets another id.</summary>
+    internal string BodyFor(OutboxMessage message, Guid id)
+    {
+        if (message.Decrypted is null) return message.Body;
+        return EncryptFor(message, id) ?? throw new InvalidOperationException("The key that has decrypted an outbox message is gone.");
     }
 
     /// <summary>Gives a stored message its <see cref="OutboxMessage.Content"/>. Returns false if this process cannot read it.</summary>
@@ -29,7 +34,7 @@ internal sealed class MessageCipher(SecretKeys keys)
         if (!TextCipher.IsEncrypted(message.Body)) return false;
         try
         {
-            if (keys.Decrypt(NameOf(message), message.Body) is not { } json) return false;
+            if (keys.Decrypt(message.Id.ToByteArray(), message.Body) is not { } json) return false;
             message.Decrypted = JsonSerializer.Deserialize<MessageContent>(json, JsonSerializerOptions.Web);
             return true;
         }
@@ -40,5 +45,9 @@ internal sealed class MessageCipher(SecretKeys keys)
         }
     }
 
-    private static byte[] NameOf(OutboxMessage message) => message.Id.ToByteArray();
+    private string? EncryptFor(OutboxMessage message, Guid id)
+    {
+        var content = JsonSerializer.Serialize(message.Content, JsonSerializerOptions.Web);
+        return keys.Encrypt(id.ToByteArray(), content, $"The outbox message for {message.Title}");
+    }
 }

@@ -11,6 +11,9 @@ public class OutboxMessage
     /// <summary>The due time of a message that is set aside for an operator. Later messages pass it.</summary>
     internal const long Never = long.MaxValue;
 
+    /// <summary>The time of an attempt that is due by every clock.</summary>
+    internal const long AtOnce = 0;
+
     /// <summary>
     /// Is added to the stored type of a message with a context. A process that cannot read the context then does not deliver the message.
     /// </summary>
@@ -78,7 +81,7 @@ public class OutboxMessage
     /// <summary>When a sweep looks at the message's target.</summary>
     internal long DueAt { get; set; }
 
-    /// <summary>After a failure, when the next attempt is made.</summary>
+    /// <summary>When the next attempt is made. It is set by a failure, and before the first attempt of a job with a key.</summary>
     internal long? RetryAt { get; set; }
 
     /// <summary>The commit of its save, while the sender holds the message. It is not stored.</summary>
@@ -102,6 +105,9 @@ public class OutboxMessage
 
     /// <summary>Whether its target merges it with equal messages. It is never a repeat, because each may need a run after it.</summary>
     internal bool IsMerged => Type == MessageType.KeyedJob;
+
+    /// <summary>For a job with a key, whether a call may have reached its target, or may still do so.</summary>
+    internal bool IsTried => RetryAt is not null || Attempts > 0;
 
     internal bool IsStart => IsJob || Type is MessageType.Start or MessageType.DroppableStart;
 
@@ -143,6 +149,10 @@ public class OutboxMessage
     internal string Key => Target[(Target.LastIndexOf('/') + 1)..];
 
     internal string Definition => Kind[Sagas.SagaKeys.KindPrefix.Length..];
+
+    internal static bool IsSagaOrJob(string target) => target.StartsWith(Sagas.SagaKeys.KindPrefix, StringComparison.Ordinal);
+
+    internal bool WaitsForRetry(DateTimeOffset now) => RetryAt is { } retryAt && !DueRange.At(now).Contains(retryAt);
 
     internal OutboxMessage Copy() => (OutboxMessage)MemberwiseClone();
 

@@ -13,21 +13,37 @@ internal sealed partial class OutboxCourier(
     /// <summary>A saga that does not exist has expired, or has not started yet. After this time, a message to it counts as late.</summary>
     private static readonly TimeSpan WaitForStart = TimeSpan.FromHours(1);
 
+    private readonly BacklogReader _reader = new(cipher, new SupersededMessages(cipher, instruments, logger), time);
+
     internal event Action? FailureStored;
 
     /// <summary>A paused store may be the trial of a backup. A message that it took would be lost to the real store.</summary>
     internal bool IsHeld => pause is { IsPaused: true };
 
-    internal async Task<Delivery> DeliverNextAsync(OutboxShard shard, string target, CancellationToken cancellationToken)
+    internal async Task<Delivery> DeliverNextAsync(OutboxShard shard, Backlog backlog, CancellationToken cancellationToken)
+    {
+        if (IsHeld) return Delivery.NoneDue;
+
+        var message = await _reader.ReadNextAsync(shard.Table, backlog, cancellationToken).ConfigureAwait(false);
+        if (message is null) return Delivery.NoneDue;
+
+        var delivery = await DeliverAsync(shard, message, cancellationToken).ConfigureAwait(false);
+        if (delivery == Delivery.Overtaken) backlog.PutBack(message);
+        else if (delivery != Delivery.Ended) backlog.Forget();
+        return delivery;
+    }
+
+    private async Task<Delivery> DeliverAsync(OutboxShard shard, OutboxMessage message, CancellationToken cancellationToken)
     {
         var table = shard.Table;
-        if (IsHeld) return Delivery.NoneDue;
-        if (await table.ReadHeadAsync(target, cancellationToken).ConfigureAwait(false) is not { } message) return Delivery.NoneDue;
-        if (message.RetryAt is { } retryAt && !DueRange.At(time.GetUtcNow()).Contains(retryAt))
+        if (message.RetryAt is { } retryAt && message.WaitsForRetry(time.GetUtcNow()))
         {
-            await table.SetDueAsync(target, retryAt, cancellationToken).ConfigureAwait(false);
+            // This reads the whole backlog, so it is not repeated for each new message. Sweeps claim those.
+            if (message.DueAt != retryAt) await table.SetDueAsync(message.Target, retryAt, cancellationToken).ConfigureAwait(false);
             return Delivery.NoneDue;
         }
+
+        if (!await BeginAttemptAsync(table, message, cancellationToken).ConfigureAwait(false)) return Delivery.Overtaken;
 
         var failure = await SendAsync(message, cancellationToken).ConfigureAwait(false);
         if (failure is not null && !MayDrop(message, failure))
@@ -40,6 +56,15 @@ internal sealed partial class OutboxCourier(
         if (failure == Failure.IdTakenInOtherContext) LogDroppedForOtherContext(logger, message.Id, message.Description);
         else if (failure is not null) LogDropped(logger, message.Id, message.Description, failure.Code);
         return Delivery.Ended;
+    }
+
+    /// <summary>Keeps other couriers from superseding a job with a key. A late call would otherwise replace its replacement.</summary>
+    private async Task<bool> BeginAttemptAsync(OutboxTable table, OutboxMessage message, CancellationToken cancellationToken)
+    {
+        if (message.IsTried || !cipher.TryDecrypt(message) || !message.IsMerged) return true;
+
+        var change = new MessageChange { RetryAt = OutboxMessage.AtOnce };
+        return await table.ChangeUntriedAsync(message, change, cancellationToken).ConfigureAwait(false);
     }
 
     private bool MayDrop(OutboxMessage message, Failure failure)
@@ -122,4 +147,7 @@ internal enum Delivery
     /// <summary>It was delivered, dropped or set aside, so the next one can follow.</summary>
     Ended = 2,
     Failed = 3,
+
+    /// <summary>Another courier has changed it, so it must be read again.</summary>
+    Overtaken = 4,
 }

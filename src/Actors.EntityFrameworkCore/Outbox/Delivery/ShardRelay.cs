@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
@@ -15,6 +16,9 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
     private static readonly TimeSpan QueuePause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ClaimTime = TimeSpan.FromSeconds(15);
 
+    /// <summary>The backlogs of the targets that wait for another turn.</summary>
+    private readonly ConcurrentDictionary<string, Backlog> _unfinished = [];
+
     private string? _lastError;
 
     internal Task RunAsync(CancellationToken stopping)
@@ -31,7 +35,8 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
         var hasWorked = false;
         foreach (var target in await shard.Table.ListTargetsAsync(cancellationToken).ConfigureAwait(false))
         {
-            while (await courier.DeliverNextAsync(shard, target, cancellationToken).ConfigureAwait(false) != Delivery.NoneDue)
+            var backlog = new Backlog(target);
+            while (await courier.DeliverNextAsync(shard, backlog, cancellationToken).ConfigureAwait(false) != Delivery.NoneDue)
             {
                 hasWorked = true;
             }
@@ -42,16 +47,19 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
 
     private async ValueTask WorkAsync(string target, CancellationToken stopping)
     {
-        var hasMore = await TryAsync(() => DeliverAsync(target, stopping), stopping).ConfigureAwait(false);
+        var backlog = _unfinished.TryRemove(target, out var begun) ? begun : new Backlog(target);
+        var hasMore = await TryAsync(() => DeliverAsync(backlog, stopping), stopping).ConfigureAwait(false);
+        if (hasMore) _unfinished[target] = backlog;
         shard.Queue.Release(target, hasMore);
     }
 
     /// <summary>Returns whether the target may have more.</summary>
-    private async Task<bool> DeliverAsync(string target, CancellationToken stopping)
+    private async Task<bool> DeliverAsync(Backlog backlog, CancellationToken stopping)
     {
         for (var sent = 0; sent < MessagesPerTurn; sent++)
         {
-            if (await courier.DeliverNextAsync(shard, target, stopping).ConfigureAwait(false) != Delivery.Ended) return false;
+            var delivery = await courier.DeliverNextAsync(shard, backlog, stopping).ConfigureAwait(false);
+            if (delivery is Delivery.NoneDue or Delivery.Failed) return false;
         }
 
         return true;

@@ -17,7 +17,7 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
         => database.QueryAsync(
             (context, token) => which(RowsOf(context)).ExecuteUpdateAsync(set => Apply(change, set), token), cancellationToken);
 
-    public Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
+    public Task<int> DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
         => database.QueryAsync((context, token) => RowsOf(context).Where(which).ExecuteDeleteAsync(token), cancellationToken);
 
     public async Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
@@ -51,6 +51,13 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
     private static void Apply(MessageChange change, UpdateSettersBuilder<OutboxMessage> set)
     {
         if (change.DueAt is { } dueAt) set.SetProperty(row => row.DueAt, dueAt);
+        if (change.RetryAt is { } retryAt) set.SetProperty(row => row.RetryAt, retryAt);
+        if (change.Renewed is { } renewed)
+        {
+            set.SetProperty(row => row.Id, renewed.Id);
+            set.SetProperty(row => row.Body, renewed.Body);
+        }
+
         if (change.Failed is { } failed)
         {
             set.SetProperty(row => row.Attempts, row => row.Attempts + 1);

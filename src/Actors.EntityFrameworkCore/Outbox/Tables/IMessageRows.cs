@@ -11,7 +11,8 @@ internal interface IMessageRows
     Task<int> UpdateAsync(
         Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, MessageChange change, CancellationToken cancellationToken);
 
-    Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken);
+    /// <summary>Returns how many messages were deleted.</summary>
+    Task<int> DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken);
 
     Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken);
 
@@ -28,4 +29,9 @@ internal sealed record MessageChange
 
     /// <summary>Ends the delay after a failure, and gives the message this time of its first attempt.</summary>
     internal long? RetriedSince { get; init; }
+
+    internal long? RetryAt { get; init; }
+
+    /// <summary>Makes it a new request to its target. The body of an encrypted message depends on the id.</summary>
+    internal (Guid Id, string Body)? Renewed { get; init; }
 }

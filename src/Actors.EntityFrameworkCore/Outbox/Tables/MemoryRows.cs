@@ -22,10 +22,9 @@ internal sealed class MemoryRows : IMessageRows
         }
     }
 
-    public Task DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
+    public Task<int> DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
     {
-        lock (_rows) _rows.RemoveAll(which.Compile().Invoke);
-        return Task.CompletedTask;
+        lock (_rows) return Task.FromResult(_rows.RemoveAll(which.Compile().Invoke));
     }
 
     public Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
@@ -55,6 +54,8 @@ internal sealed class MemoryRows : IMessageRows
     private static void Apply(MessageChange change, OutboxMessage row)
     {
         if (change.DueAt is { } dueAt) row.DueAt = dueAt;
+        if (change.RetryAt is { } retryAt) row.RetryAt = retryAt;
+        if (change.Renewed is { } renewed) (row.Id, row.Body) = renewed;
         if (change.Failed is { } failed)
         {
             row.Attempts++;

@@ -32,23 +32,59 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     internal Task ClaimAsync(List<string> targets, DueRange due, long until, CancellationToken cancellationToken) => Rows.UpdateAsync(
         rows => Due(rows, due).Where(row => targets.Contains(row.Target)), new MessageChange { DueAt = until }, cancellationToken);
 
-    /// <summary>Returns the message that is next for a target, or null.</summary>
-    internal async Task<OutboxMessage?> ReadHeadAsync(string target, CancellationToken cancellationToken)
+    /// <summary>Returns the waiting messages of a target that have the lowest numbers.</summary>
+    internal Task<List<OutboxMessage>> ReadOldestAsync(string target, int limit, CancellationToken cancellationToken)
+        => ReadMessagesAsync(rows => WaitingFor(rows, target).Take(limit), cancellationToken);
+
+    /// <summary>Lists all waiting messages of a target by their numbers. It is one query, so it has all commits up to one moment.</summary>
+    internal Task<List<ListedMessage>> ListWaitingAsync(string target, CancellationToken cancellationToken) => Rows.ReadAsync(
+        rows => WaitingFor(rows, target).Select(row => new ListedMessage(row.Sequence, row.Id, row.Follows, row.TypeNumber)),
+        cancellationToken);
+
+    internal async Task<OutboxMessage?> FindWaitingAsync(long sequence, CancellationToken cancellationToken)
     {
-        return (await ReadMessagesAsync(Head, cancellationToken).ConfigureAwait(false)).FirstOrDefault();
+        var found = await ReadMessagesAsync(rows => rows.Where(row => row.Sequence == sequence), cancellationToken).ConfigureAwait(false);
+        return found.Find(message => message.DueAt != Never);
+    }
 
-        IQueryable<OutboxMessage> Head(IQueryable<OutboxMessage> rows)
-        {
-            var waiting = Waiting(rows);
-            var ready = waiting.Where(row => row.Target == target && !waiting.Any(earlier => earlier.Id == row.Follows));
-            if (!target.StartsWith(Sagas.SagaKeys.KindPrefix, StringComparison.Ordinal)) return ready.OrderBy(row => row.Sequence).Take(1);
+    /// <summary>Returns those of a target's messages that still wait, with the highest number first.</summary>
+    internal async Task<List<OutboxMessage>> ReadBackwardsAsync(string target, List<long> sequences, CancellationToken cancellationToken)
+    {
+        // With the target in the query, a database can choose to read all of its rows.
+        var found = await ReadMessagesAsync(rows => rows.Where(row => sequences.Contains(row.Sequence)), cancellationToken)
+            .ConfigureAwait(false);
+        var waiting = found.Where(message => message.Target == target && message.DueAt != Never);
+        return [.. waiting.OrderByDescending(message => message.Sequence)];
+    }
 
-            // A signal that was saved before its saga's start would otherwise block that start.
-            return ready
-                .OrderBy(row => Starts.Contains(row.TypeNumber % OutboxMessage.ContextFormat) ? 0 : 1)
-                .ThenBy(row => row.Sequence)
-                .Take(1);
-        }
+    /// <summary>Whether the start of a saga waits behind a message.</summary>
+    internal async Task<bool> HasOtherStartAsync(OutboxMessage message, CancellationToken cancellationToken)
+    {
+        return (await Rows.ReadAsync(OtherStart, cancellationToken).ConfigureAwait(false)).Count > 0;
+
+        IQueryable<long> OtherStart(IQueryable<OutboxMessage> rows) => WaitingFor(rows, message.Target)
+            .Where(row => row.Id != message.Id && Starts.Contains(row.TypeNumber % OutboxMessage.ContextFormat))
+            .Select(row => row.Sequence)
+            .Take(1);
+    }
+
+    /// <summary>Returns false if a courier has tried, renewed or deleted the message since it was read.</summary>
+    internal async Task<bool> ChangeUntriedAsync(OutboxMessage message, MessageChange change, CancellationToken cancellationToken)
+    {
+        var changed = await Rows.UpdateAsync(
+            rows => rows.Where(row => row.Sequence == message.Sequence && row.Id == message.Id && row.RetryAt == null && row.Attempts == 0),
+            change,
+            cancellationToken).ConfigureAwait(false);
+        return changed > 0;
+    }
+
+    /// <summary>Deletes those of the messages that no courier has tried or renewed. Returns how many.</summary>
+    internal Task<int> DeleteUntriedAsync(List<OutboxMessage> messages, CancellationToken cancellationToken)
+    {
+        var sequences = messages.ConvertAll(message => message.Sequence);
+        var ids = messages.ConvertAll(message => message.Id);
+        return Rows.DeleteAsync(
+            row => sequences.Contains(row.Sequence) && ids.Contains(row.Id) && row.RetryAt == null && row.Attempts == 0, cancellationToken);
     }
 
     /// <summary>Deletes a message, with the copies that a retry has made of it.</summary>
@@ -62,7 +98,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     {
         var change = new MessageChange { Failed = (failure, retryAt), DueAt = failure.IsFinal ? Never : null };
         var changed = await Rows.UpdateAsync(
-            rows => Waiting(rows).Where(row => row.Id == message.Id && row.Since == message.Since),
+            rows => rows.Where(row => row.Id == message.Id && row.DueAt != Never && row.Since == message.Since),
             change,
             cancellationToken).ConfigureAwait(false);
         return changed > 0;
@@ -91,6 +127,16 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
         => Rows.UpdateAsync(rows => rows.Where(row => row.Id == message.Id), change, cancellationToken);
 
     private static IQueryable<OutboxMessage> Waiting(IQueryable<OutboxMessage> rows) => rows.Where(row => row.DueAt < Never);
+
+    /// <summary>
+    /// Only the index of the targets has this order. With an equality or a range of due times, PostgreSQL can choose another one, and read
+    /// the backlogs of other targets.
+    /// </summary>
+    private static IQueryable<OutboxMessage> WaitingFor(IQueryable<OutboxMessage> rows, string target)
+    {
+        List<string> targets = [target];
+        return rows.Where(row => targets.Contains(row.Target) && row.DueAt != Never).OrderBy(row => row.Target).ThenBy(row => row.Sequence);
+    }
 
     private static IQueryable<OutboxMessage> Due(IQueryable<OutboxMessage> rows, DueRange due)
         => rows.Where(row => row.DueAt <= due.Now || (row.DueAt > due.Horizon && row.DueAt < Never));
