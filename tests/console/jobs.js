@@ -30,11 +30,10 @@ test('A failed job is on the overview, and is retried with another input', async
   await sees(page, '.details .sentence', 'succeeded');
 });
 
-test('A link to the saga of a job leads to the job, which shows its progress and is cancelled', async t => {
+test('A job shows its progress and is cancelled', async t => {
   await enqueue('i-2', 'large.csv');
-  const page = await open(t, '/sagas/contact-file/i-2');
+  const page = await open(t, '/jobs/contact-file/i-2');
   await sees(page, '.job-progress', '40% <i>Row 400 of 1,000');
-  assert.match(page.url(), /#\/jobs\/contact-file\/i-2$/);
   await sees(page, 'td', 'running');
   await page.screenshot({ path: `${output}/job-running.png` });
   await page.setViewportSize({ width: 390, height: 844 });

@@ -116,10 +116,9 @@ public sealed class TagPurgeTests(TagPurgeTests.Node node) : IClassFixture<TagPu
     }
 
     [Fact]
-    public async Task A_method_that_outlives_its_job_is_counted()
+    public async Task A_job_that_ignores_its_cancellation_is_counted_until_its_method_ends()
     {
         var method = await RunStubbornJobAsync("stubborn", tag: "stubborn");
-        await Actors.Sagas.Get("export", "stubborn").TerminateAsync(cancellationToken: Cancel);
 
         // Moving the clock past the purge's wait can time out the call. A repeat joins the same purge.
         var options = new PurgeOptions { RequestId = "first" };

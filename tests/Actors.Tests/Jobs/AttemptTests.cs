@@ -36,7 +36,7 @@ public sealed class AttemptTests : IAsyncDisposable
 
         await _host.AdvanceAsync(Timeout);
         await slow.UntilSignalledAsync();
-        var shown = await Sagas.JobHost.UntilAsync(job, now => now.Error is not null);
+        var shown = await JobHost.UntilAsync(job, now => now.Error is not null);
         await _host.AdvanceAsync(Timeout);
 
         Assert.Equal((JobStatus.Running, SagaErrorCodes.Timeout), (shown.Status, shown.Error!.Code));
@@ -60,32 +60,13 @@ public sealed class AttemptTests : IAsyncDisposable
         await half.UntilSignalledAsync();
         half.Return();
 
-        var ended = await Sagas.JobHost.StopAsync(job);
+        var ended = await JobHost.StopAsync(job);
         Assert.Equal((JobStatus.Failed, SagaErrorCodes.Timeout), (ended.Status, ended.Error?.Code));
         Assert.Equal(["half"], _chores.Begun);
 
         await job.RetryAsync(cancellationToken: Cancel);
         (await _chores.UntilBegunAsync("half", attempt: 2)).Return();
         await Jobs.UntilCountAsync(JobStatus.Succeeded, 1);
-    }
-
-    [Fact]
-    public async Task A_job_that_returns_because_its_activation_has_ended_is_repeated()
-    {
-        await StartAsync(job => job.Timeout(TimeSpan.FromHours(1)));
-        await EnqueueAsync("half");
-        var half = await _chores.UntilBegunAsync("half");
-        _chores.Hurry("half");
-
-        _host.LoseReply("half");
-        await _host.AdvanceAsync(TimeSpan.FromMinutes(2));
-        await half.UntilSignalledAsync();
-        half.Return();
-        await _host.AdvanceAsync(TimeSpan.FromMinutes(2));
-        await Jobs.UntilCountAsync(JobStatus.Succeeded, 1);
-
-        Assert.Equal(["half", "half"], _chores.Begun);
-        await _chores.UntilLoggedAsync("'chore/half' is interrupted");
     }
 
     [Fact]

@@ -14,7 +14,7 @@ internal sealed class Chores
     private readonly ConcurrentQueue<Run> _runs = [];
     private readonly ConcurrentDictionary<string, bool> _quick = [];
 
-    internal Sagas.JobHost.ScopedLog Log { get; } = new();
+    internal JobHost.ScopedLog Log { get; } = new();
 
     internal List<string> Begun => [.. _runs.Select(run => run.Id).Order()];
 

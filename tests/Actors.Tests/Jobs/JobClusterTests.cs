@@ -7,8 +7,6 @@ using Actors.Schedules;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Orleans.Metadata;
-using Orleans.Placement;
 using Orleans.Runtime.Placement;
 using Orleans.TestingHost;
 using static Actors.Tests.Jobs.Errands;
@@ -62,7 +60,7 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
     [InlineData("mail", 30)]
     [InlineData("unknown", 1)]
     public async Task A_silo_without_the_class_finds_its_retention_or_assumes_the_shortest(string name, int days)
-        => Assert.Equal(days, (await Web.ServiceProvider.GetRequiredService<JobSilos>().FindRetentionAsync(name, Cancel)).TotalDays);
+        => Assert.Equal(days, (await JobInternals.FindRetentionAsync(Web.ServiceProvider, name)).TotalDays);
 
     [Fact]
     public void A_send_from_a_silo_without_the_class_is_repeated_only_within_the_shortest_retention()
@@ -86,17 +84,7 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
     }
 
     [Fact]
-    public void Neither_the_rebalancer_nor_the_repartitioner_may_move_a_job()
-    {
-        var manifest = Web.ServiceProvider.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest;
-
-        var properties = manifest.Grains[GrainType.Create(GrainTypes.Saga)].Properties;
-
-        Assert.Equal(ImmovableKind.Any, Enum.Parse<ImmovableKind>(properties[WellKnownGrainTypeProperties.Immovable]));
-    }
-
-    [Fact]
-    public async Task A_silo_with_the_class_checks_the_input_also_if_the_grain_was_on_another()
+    public async Task A_silo_with_the_class_checks_the_input_also_if_the_call_begins_on_another()
     {
         RequestContext.Set(IPlacementDirector.PlacementHintKey, Web.SiloAddress);
         var (request, _) = JobRequest.Read("mail", """{"tenant":7}""", options: null, DateTimeOffset.UtcNow);
@@ -114,7 +102,7 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
         var full = silos.Cluster.Silos.Single(silo => silo.SiloAddress.Equals(Errands.SiloOf(busy[0])));
         RequestContext.Set(IPlacementDirector.PlacementHintKey, full.SiloAddress);
         var job = await full.ServiceProvider.GetRequiredService<ActorsClient>().Jobs.EnqueueAsync(new Reset(), cancellationToken: Cancel);
-        var ending = Task.WhenAll(job.WaitAsync(Cancel), job.Saga.WaitAsync(Eventually.DefaultTimeout, Cancel));
+        var ending = job.WaitAsync(Cancel);
         await OnWeb.Jobs.UntilCountAsync("reset", JobStatus.Scheduled, 1);
 
         Errands.End(job.Id);
@@ -172,7 +160,7 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
 
         internal Errands Errands { get; } = new();
 
-        internal Sagas.JobHost.ScopedLog Log { get; } = new();
+        internal JobHost.ScopedLog Log { get; } = new();
 
         internal InProcessTestCluster Cluster { get; private set; } = null!;
 

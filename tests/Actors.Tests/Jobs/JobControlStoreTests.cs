@@ -3,7 +3,7 @@ using Actors.Testing;
 using Actors.Tests.Backups;
 using Actors.Tests.Storage;
 using Microsoft.Extensions.DependencyInjection;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
 namespace Actors.Tests.Jobs;
 

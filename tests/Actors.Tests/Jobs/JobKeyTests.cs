@@ -1,10 +1,9 @@
 using Actors.Feed;
 using Actors.Jobs;
 using Actors.Schedules;
-using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using static Actors.Tests.Jobs.JobHost;
 using static Actors.Tests.Jobs.KeyHost;
-using static Actors.Tests.Sagas.JobHost;
 
 namespace Actors.Tests.Jobs;
 
@@ -89,7 +88,7 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
         {
             var job = await KeepAsync("same");
             Assert.True(job.IsCreated);
-            Assert.True((await job.Saga.WaitAsync(Eventually.DefaultTimeout, Cancel)).IsFinal);
+            Assert.Equal(JobStatus.Succeeded, (await StopAsync(job)).Status);
         }
 
         Assert.Equal(3, node.Runs.Of(_key).DistinctBy(run => run.IdempotencyKey).Count());
@@ -98,7 +97,7 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     [Theory]
     [InlineData("throw", JobStatus.Retrying, "call-failed")]
     [InlineData("fail", JobStatus.Failed, "job-failed")]
-    [InlineData("postpone", JobStatus.Scheduled, JobPlan.PostponedCode)]
+    [InlineData("postpone", JobStatus.Scheduled, "postponed")]
     public async Task A_run_that_is_due_takes_the_place_of_one_that_has_not_succeeded(string text, JobStatus status, string code)
     {
         await UntilAsync(await KeepAsync(text), job => job.Status == status && job.Error?.Code == code);
@@ -110,7 +109,6 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
         Assert.Equal([text, "mended"], Texts);
         var warning = $"{_key}' has not succeeded ({code})";
         Assert.Contains(node.Runs.Log.Entries, entry => entry.Text.Contains(warning, StringComparison.Ordinal));
-        Assert.Contains(code, (await mended.Saga.HistoryAsync(Cancel))[0].Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -163,11 +161,11 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     public async Task The_repeat_of_a_cancellation_that_came_too_late_spares_the_next_run()
     {
         await StopAsync(await KeepAsync("first"));
-        var cancel = new Actors.Sagas.ActOnSaga { Verb = Actors.Sagas.SagaVerb.Cancel, RequestId = "once" };
-        await Assert.ThrowsAsync<ActorsException>(() => Job.Saga.ActAsync(cancel, Cancel));
+        var cancel = $"jobs/sync/{_key}/actions/cancel";
+        Assert.Equal(409, (await node.Host.PostAsync(cancel, json: null, requestId: "once")).Status);
         await KeepAsync("second", Hour);
 
-        await Job.Saga.ActAsync(cancel, Cancel);
+        await node.Host.PostOkAsync(cancel, requestId: "once");
 
         Assert.Equal(JobStatus.Scheduled, (await Job.DescribeAsync(Cancel)).Status);
     }
@@ -175,14 +173,14 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     [Fact]
     public async Task A_late_repeat_brings_back_no_input_and_adds_no_run()
     {
-        var (request, _) = JobRequest.Read(new Sync("old"), new() { Key = _key, Replace = true, Delay = Hour }, Now);
-        await node.Jobs.EnqueueByKeyAsync(request, "once", Cancel);
+        const string Request = """{"input":{"text":"old"},"replace":true,"delaySeconds":3600}""";
+        await node.Host.PostOkAsync($"jobs/sync/{_key}/runs", Request, requestId: "once");
         await StopAsync(await ReplaceAsync("new"));
 
-        var repeat = await node.Jobs.EnqueueByKeyAsync(request, "once", Cancel);
+        var repeat = await node.Host.PostOkAsync($"jobs/sync/{_key}/runs", Request, requestId: "once");
         await AdvanceAsync(Hour);
 
-        Assert.True(repeat.IsCreated);
+        Assert.True((bool)repeat!["created"]!);
         Assert.Equal(["new"], Texts);
     }
 

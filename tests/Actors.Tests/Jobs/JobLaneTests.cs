@@ -1,10 +1,7 @@
 using Actors.Jobs;
 using Actors.Locks;
-using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Support;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging.Abstractions;
 using static Actors.Tests.Jobs.Errands;
 
 namespace Actors.Tests.Jobs;
@@ -20,28 +17,33 @@ public sealed class JobLaneTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     [Fact]
-    public async Task A_job_that_keeps_its_lock_for_a_retry_does_not_wait_behind_the_backlog_of_other_keys()
+    public async Task A_retry_does_not_keep_its_lock_while_it_waits_behind_the_backlog_of_other_keys()
     {
+        const int Others = 40;
         await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(1).Retry(2, TimeSpan.FromSeconds(4)));
         var failing = await Jobs.EnqueueAsync(new Mail("failing"), cancellationToken: Cancel);
         await _errands.UntilBegunAsync(failing.Id);
-        for (var tenant = 0; tenant < 8; tenant++) await Jobs.EnqueueAsync(new Mail($"t{tenant}"), cancellationToken: Cancel);
-        await _host.Services.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Cancel);
+        for (var tenant = 0; tenant < Others; tenant++) await Jobs.EnqueueAsync(new Mail($"t{tenant}"), cancellationToken: Cancel);
+        await _host.PullJobsAsync();
 
         _errands.Fail(failing.Id);
         await _errands.UntilBegunAsync(2);
         await Eventually.HoldsAsync(async () => (await failing.DescribeAsync(Cancel)).Status == JobStatus.Retrying);
         await _host.AdvanceAsync(TimeSpan.FromSeconds(10));
+        await Eventually.StepAsync(IsLockFreeAsync, EndNextAsync);
 
-        await Eventually.HoldsAsync(IsFirstOfSeveralAsync, "the retry is the first of the jobs that wait");
+        // Jobs that are pulled together race for their slots, so some can pass the retry.
+        Assert.InRange(_errands.Begun.Count, 2, Others / 2);
         _errands.EndAll();
-        await Jobs.UntilCountAsync(JobStatus.Succeeded, 9);
+        await Jobs.UntilCountAsync(JobStatus.Succeeded, Others + 1);
 
-        // Jobs that are pulled together race for their slots, so only the queue shows their order.
-        async Task<bool> IsFirstOfSeveralAsync()
+        async Task<bool> IsLockFreeAsync() => (await _host.Client.Locks.DescribeAsync("failing", null, Cancel)).Holders.IsEmpty;
+
+        async Task EndNextAsync()
         {
-            var heads = await NewFinder(failing.Name).ReadHeadsAsync(perLane: 1, isFull: _ => false, Cancel);
-            return heads.Count > 1 && heads.MinBy(job => job.At)!.Id == failing.Id;
+            var begun = _errands.Begun;
+            _errands.End(begun[^1]);
+            await _errands.UntilBegunAsync(begun.Count + 1);
         }
     }
 
@@ -59,42 +61,31 @@ public sealed class JobLaneTests : IAsyncDisposable
         await Jobs.PauseAsync("mail", cancellationToken: Cancel);
         await _host.AdvanceAsync(TimeSpan.FromHours(2));
 
-        var heads = await NewFinder("mail").ReadHeadsAsync(perLane: 1, isFull: name => name == "big", Cancel);
-        Assert.Equal(11, heads.Count);
-
         // A lock that is slow to answer serves the next poll, which is a minute away.
         await Jobs.ResumeAsync("mail", cancellationToken: Cancel);
-        await Eventually.StepAsync(() => _errands.Begun.Count >= 11, _host.Services.GetRequiredService<JobPuller>().CatchUpAsync);
+        await Eventually.StepAsync(() => _errands.Begun.Count >= 11, _host.PullJobsAsync);
         Assert.Single(_errands.Begun, id => id.StartsWith("big", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Behind_a_blocked_backlog_a_free_key_is_found_before_the_newer_jobs_of_many_others()
     {
-        // Jobs that are pulled together race for their slots. So the only slot stays in use, and the test takes the jobs itself.
-        await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(1));
-        await Jobs.EnqueueManyAsync(new Mail("blocked"), "blocked", 60);
-        await _errands.UntilBegunAsync(1);
-        await EnqueueRoundAsync("older");
-        var free = await Jobs.EnqueueAsync(new Mail("free"), cancellationToken: Cancel);
-        await EnqueueRoundAsync("newer");
-        var finder = NewFinder(free.Name);
-        List<string> taken = [];
+        // No job ends. The slots suffice for the older keys, and for a third of the newer ones, which can win a race.
+        await StartAsync(job => job.Hold(x => x.Input.Tenant).ConcurrencyMax(200));
+        await Jobs.EnqueueManyAsync(new Mail("blocked"), "blocked", 60, InMinutes(1));
+        await EnqueueRoundAsync("older", InMinutes(2));
+        var free = await Jobs.EnqueueAsync(new Mail("free"), InMinutes(3), Cancel);
+        await EnqueueRoundAsync("newer", InMinutes(4));
 
-        await Eventually.StepAsync(() => taken.Contains(free.Id), TakeOldestAsync);
+        await _host.AdvanceAsync(TimeSpan.FromMinutes(10));
 
-        Assert.DoesNotContain(taken[..taken.IndexOf(free.Id)], id => id.StartsWith("newer", StringComparison.Ordinal));
+        await _errands.UntilBegunAsync(200);
+        Assert.Contains(free.Id, _errands.Begun);
 
-        Task EnqueueRoundAsync(string round) => Parallel.ForAsync(0, 150, Cancel, async (tenant, _) =>
-            await Jobs.EnqueueAsync(new Mail($"t{tenant}"), new JobOptions { Id = $"{round}-{tenant}" }, Cancel));
+        static JobOptions InMinutes(int minutes) => new() { Delay = TimeSpan.FromMinutes(minutes) };
 
-        async Task TakeOldestAsync()
-        {
-            var heads = await finder.ReadHeadsAsync(perLane: 3, isFull: name => name == "blocked", Cancel);
-            List<string> oldest = [.. heads.Where(job => job.Lock != "blocked").OrderBy(job => job.At).Take(40).Select(job => job.Id)];
-            taken.AddRange(oldest);
-            await Task.WhenAll(oldest.Select(id => Jobs.Get(free.Name, id).CancelAsync(cancellationToken: Cancel)));
-        }
+        Task EnqueueRoundAsync(string round, JobOptions options) => Parallel.ForAsync(
+            0, 150, Cancel, async (tenant, _) => await Jobs.EnqueueAsync(new Mail($"{round}-{tenant}"), options, Cancel));
     }
 
     [Fact]
@@ -118,9 +109,6 @@ public sealed class JobLaneTests : IAsyncDisposable
             await call.Invoke();
         }
     }
-
-    private LaneFinder NewFinder(string name)
-        => new(name, new QueueReader(_host.Services.GetRequiredService<StoreListings>(), NullLogger.Instance), TimeSpan.FromMinutes(1));
 
     private async Task StartAsync(Action<JobBuilder<Mail>> limit, Action<ISiloBuilder>? silo = null)
         => _host = await ActorsTestHost.StartAsync(actors => _errands.AddTo(actors.AddJob<SendMail, Mail>(limit)), silo);

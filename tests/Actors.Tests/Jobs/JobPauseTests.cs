@@ -22,17 +22,10 @@ public sealed class JobPauseTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_pause_lets_an_attempt_finish_and_stops_all_others_until_its_end_also_across_a_crash(bool hasIndex)
+    [Fact]
+    public async Task A_pause_lets_an_attempt_finish_and_stops_all_others_until_its_end_also_across_a_crash()
     {
-        MemoryDatabase? database = null;
-        await StartAsync(actors =>
-        {
-            if (!hasIndex) actors.Services.AddSingleton<IRecordDatabase>(WithoutIndex);
-            actors.AddJob<SendMail, Mail>(job => job.Retry(1).ConcurrencyMax(1)).AddJob<SendReset>();
-        });
+        await StartAsync(actors => actors.AddJob<SendMail, Mail>(job => job.Retry(1).ConcurrencyMax(1)).AddJob<SendReset>());
         var running = await EnqueueAsync("running");
         await _errands.UntilBegunAsync("running");
         await EnqueueAsync("behind");
@@ -54,13 +47,10 @@ public sealed class JobPauseTests : IAsyncDisposable
         await Jobs.ResumeAsync("mail", cancellationToken: Cancel);
         await _host.AdvanceAsync(TimeSpan.FromMinutes(2));
         await Jobs.UntilCountAsync("mail", JobStatus.Succeeded, 5);
-
-        IRecordDatabase WithoutIndex(IServiceProvider services)
-            => new WithoutQueueIndex(database ??= new MemoryDatabase(services.GetRequiredService<TimeProvider>()));
     }
 
     [Fact]
-    public async Task A_retry_that_waits_in_memory_does_not_begin_and_gives_up_its_lock()
+    public async Task A_retry_with_a_short_delay_does_not_begin_and_gives_up_its_lock()
     {
         await StartAsync(actors => actors.AddJob<SendMail, Mail>(job => job.Retry(2, TimeSpan.FromSeconds(4.9)).Hold(_ => "mail")));
         var job = await EnqueueAsync("m");
@@ -102,12 +92,12 @@ public sealed class JobPauseTests : IAsyncDisposable
     {
         await StartAsync(actors => actors.AddJob<SendMail, Mail>(job => job.ConcurrencyMax(1).Hold(x => x.Input.Tenant)));
         var held = await _host.Client.Locks.AcquireAsync("acme", cancellationToken: Cancel);
-        var job = await EnqueueAsync("m");
+        await EnqueueAsync("m");
         await Eventually.HoldsAsync(async () => (await DescribeLockAsync("acme")).Waiting > 0);
         await Jobs.EnqueueAsync(new Mail("other"), new() { Id = "slow" }, Cancel);
         await _errands.UntilBegunAsync("slow");
         await held.DisposeAsync();
-        await Eventually.HoldsAsync(async () => (await job.Saga.DescribeAsync(Cancel)).WaitsFor != SagaWaitReason.Lock);
+        await Eventually.HoldsAsync(async () => (await DescribeLockAsync("acme")).Waiting == 0);
 
         await Jobs.PauseAsync("mail", cancellationToken: Cancel);
         _errands.EndAll();
@@ -124,14 +114,14 @@ public sealed class JobPauseTests : IAsyncDisposable
         var earlier = await Jobs.EnqueueAsync(new Mail(), new() { Id = "earlier", Delay = TimeSpan.FromMinutes(1) }, Cancel);
         await Jobs.PauseAsync("mail", cancellationToken: Cancel);
         var later = await EnqueueAsync("later");
-        var version = await VersionAsync("later");
+        var version = await _host.RowVersionAsync("mail", "later");
 
         await _host.AdvanceAsync(TimeSpan.FromMinutes(30));
 
         JobDescription[] seen = [.. (await Jobs.ListAsync(new(), Cancel)).Items, await earlier.DescribeAsync(Cancel)];
         Assert.All(seen, job => Assert.Equal((JobStatus.Scheduled, 0, "held-back"), (job.Status, job.Attempts, job.Error?.Code)));
         Assert.All(seen, job => Assert.Contains("class is paused", job.Error!.Detail, StringComparison.Ordinal));
-        Assert.Equal(version, await VersionAsync("later"));
+        Assert.Equal(version, await _host.RowVersionAsync("mail", "later"));
         Assert.Equal(JobStatus.Cancelled, (await later.CancelAsync(cancellationToken: Cancel)).Status);
     }
 
@@ -186,9 +176,6 @@ public sealed class JobPauseTests : IAsyncDisposable
 
     private Task UntilFreeAsync(string name)
         => Eventually.HoldsAsync(async () => await DescribeLockAsync(name) is { Holders.IsEmpty: true, Waiting: 0 }, "the lock is free");
-
-    private async Task<long> VersionAsync(string id)
-        => (await _host.Services.GetRequiredService<RecordStore>().ReadAsync(RecordKey.Create("saga/mail", id), Cancel)).Record!.Version;
 
     private async Task StartAsync(Action<ActorsBuilder> configure) => _host = await ActorsTestHost.StartAsync(actors =>
     {

@@ -1,12 +1,8 @@
 using Actors.Jobs;
 using Actors.Locks;
-using Actors.Records;
 using Actors.Sagas;
-using Actors.Storage;
-using Actors.Storage.Memory;
 using Actors.Testing;
 using Actors.Tests.Support;
-using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Jobs.Errands;
 
 namespace Actors.Tests.Jobs;
@@ -40,12 +36,12 @@ public sealed class JobQueueTests : IAsyncDisposable
 
         // A permit whose job has not answered is free again after some seconds.
         var waiting = ids[20..];
-        await Eventually.HoldsAsync(async () => !(await ActiveAsync()).Intersect(waiting).Any());
+        await Eventually.HoldsAsync(async () => !(await ActiveAsync(waiting)).Any());
         var before = await VersionsAsync(waiting);
         await _host.AdvanceAsync(TimeSpan.FromMinutes(30));
 
         Assert.Equal(before, await VersionsAsync(waiting));
-        Assert.Empty((await ActiveAsync()).Intersect(waiting));
+        Assert.Empty(await ActiveAsync(waiting));
 
         perSecond = 1_000;
         _errands.EndAll();
@@ -236,26 +232,6 @@ public sealed class JobQueueTests : IAsyncDisposable
         Assert.Equal([job.Id], _errands.Begun);
     }
 
-    [Fact]
-    public async Task Without_an_index_of_the_queue_sweepers_start_the_jobs()
-    {
-        await StartAsync(actors =>
-        {
-            actors.Services.AddSingleton<IRecordDatabase>(
-                provider => new WithoutQueueIndex(new MemoryDatabase(provider.GetRequiredService<TimeProvider>())));
-            actors.AddJob<SendMail, Mail>(job => job.ConcurrencyMax(1)).AddJob<SendReset, Reset>(job => job.Hold(_ => "reset"));
-        });
-        Assert.False(_host.Services.GetRequiredService<StoreListings>().CanScanEntries);
-        await Jobs.EnqueueManyAsync(new Mail(), "m", ClassLoad.WaitingMax + 5);
-        await Jobs.EnqueueManyAsync(new Reset(), "r", 3, new() { Delay = TimeSpan.FromHours(1) });
-
-        _errands.EndAll();
-        await Jobs.UntilCountAsync(JobStatus.Succeeded, ClassLoad.WaitingMax + 5);
-        await _host.AdvanceAsync(TimeSpan.FromHours(2));
-
-        await Jobs.UntilCountAsync(JobStatus.Succeeded, ClassLoad.WaitingMax + 8);
-    }
-
     private async Task StartAsync(Action<ActorsBuilder> configure, int? siloMax = null) => _host = await ActorsTestHost.StartAsync(
         actors =>
         {
@@ -267,16 +243,12 @@ public sealed class JobQueueTests : IAsyncDisposable
             if (siloMax is not null) silo.Configuration["Actors:Jobs:ConcurrencyMax"] = $"{siloMax}";
         });
 
-    private async Task<IEnumerable<string>> ActiveAsync()
+    /// <summary>Returns those of the jobs for which a grain is in memory.</summary>
+    private async Task<IEnumerable<string>> ActiveAsync(IEnumerable<string> ids)
     {
         var grains = await _host.Grains.GetGrain<IManagementGrain>(0).GetDetailedGrainStatistics(null, null, Cancel);
-        return grains.Where(grain => $"{grain.GrainId.Type}" == GrainTypes.Saga).Select(grain => GrainIds.RecordOf(grain.GrainId).Key);
+        return ids.Where(id => grains.Any(grain => $"{grain.GrainId.Key}".EndsWith(id, StringComparison.Ordinal)));
     }
 
-    private async Task<long[]> VersionsAsync(IEnumerable<string> ids)
-    {
-        var store = _host.Services.GetRequiredService<RecordStore>();
-        var rows = await Task.WhenAll(ids.Select(id => store.ReadAsync(RecordKey.Create("saga/mail", id), Cancel)));
-        return [.. rows.Select(row => row.Record!.Version)];
-    }
+    private Task<long[]> VersionsAsync(IEnumerable<string> ids) => Task.WhenAll(ids.Select(id => _host.RowVersionAsync("mail", id)));
 }

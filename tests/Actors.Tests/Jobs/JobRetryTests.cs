@@ -4,7 +4,7 @@ using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
 namespace Actors.Tests.Jobs;
 
@@ -148,7 +148,7 @@ public sealed class JobRetryTests(JobRetryTests.Node node) : IClassFixture<JobRe
         {
             await StopAsync(job);
             var input = text is null ? null : $$"""{"text":"{{text}}"}""";
-            await job.Saga.ActAsync(new ActOnSaga { Verb = SagaVerb.Retry, RequestId = NewId(), Input = input }, Cancel);
+            await Host.RetryWithInputAsync(job, input);
         }
 
         await StopAsync(job);

@@ -2,11 +2,10 @@ using System.Net.Http.Json;
 using Actors.Feed;
 using Actors.Jobs;
 using Actors.Locks;
-using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Support;
+using static Actors.Tests.Jobs.JobHost;
 using static Actors.Tests.Jobs.KeyHost;
-using static Actors.Tests.Sagas.JobHost;
 
 namespace Actors.Tests.Jobs;
 
@@ -26,16 +25,13 @@ public sealed class KeyFailureTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_method_that_outlives_its_run_does_not_decide_the_next_one(bool breaksLock)
+    [Fact]
+    public async Task A_method_whose_lock_was_broken_does_not_decide_the_next_run()
     {
         var job = await EnqueueAsync(new HeldSync("hang on", "lock"));
         var running = await _runs.UntilAsync(Key, 1);
-        var token = (await job.Saga.DescribeAsync(Cancel)).Locks[0].FencingToken!.Value;
-        if (breaksLock) await _host.Client.Locks.BreakAsync("lock", token, "It hangs.", Cancel);
-        else await job.Saga.TerminateAsync(cancellationToken: Cancel);
+        var token = (await _host.Client.Locks.DescribeAsync("lock", null, Cancel)).Holders[0].FencingToken;
+        await _host.Client.Locks.BreakAsync("lock", token, "It hangs.", Cancel);
 
         await EnqueueAsync(new HeldSync("second", "lock"));
         running.Ended.SetResult();
@@ -124,16 +120,16 @@ public sealed class KeyFailureTests : IAsyncLifetime
         var request = new AcquireLock { RequestId = "other", Owner = "other", Ttl = Hour };
         var lease = await _host.Client.Locks.AcquireLeaseAsync("lock", request, TimeSpan.Zero, Cancel);
         var job = await EnqueueAsync(new HeldSync("old", "lock"));
-        await Eventually.HoldsAsync(async () => IsInLine(await job.Saga.DescribeAsync(Cancel)), "the job is in the line");
+        await Eventually.HoldsAsync(IsInLineAsync, "the job is in the line");
 
         await EnqueueAsync(new HeldSync("new", "lock"));
-        Assert.True(IsInLine(await job.Saga.DescribeAsync(Cancel)));
+        Assert.True(await IsInLineAsync());
         await _host.Client.Locks.ReleaseLeaseAsync("lock", lease.LeaseId, Cancel);
         await StopAsync(job);
 
         Assert.Equal(["old", "new"], _runs.TextsOf(Key));
 
-        static bool IsInLine(SagaDescription job) => job is { Locks: [_], WaitsFor: SagaWaitReason.Lock };
+        async Task<bool> IsInLineAsync() => (await _host.Client.Locks.DescribeAsync("lock", null, Cancel)).Waiting == 1;
     }
 
     private async Task<JobStatistics> DescribeClassAsync(string name)

@@ -51,7 +51,7 @@ public sealed class KeyHost : SharedHost
     {
         internal ConcurrentQueue<Run> All { get; } = [];
 
-        internal Sagas.JobHost.ScopedLog Log { get; } = new();
+        internal JobHost.ScopedLog Log { get; } = new();
 
         internal void AddTo(ActorsBuilder actors)
         {

@@ -5,7 +5,6 @@ using Actors.Jobs;
 using Actors.Testing;
 using Actors.Tests.Backups;
 using Actors.Tests.Storage;
-using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Jobs.Errands;
 
 namespace Actors.Tests.Jobs;
@@ -34,7 +33,7 @@ public sealed class PausedQueueTests(SharedPostgres postgres)
         var paused = new Recovery(TimeSpan.Zero);
         await RestoreCommand.RunAsync(Backup.Open(source.Folder), target.Location, paused, TestLocation.Silent);
         await using var restored = await StartAsync(target);
-        await restored.Services.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Cancel);
+        await restored.PullJobsAsync();
 
         using var preview = await restored.Http.PostAsJsonAsync("/v1/store/actions/resume", new { dryRun = true }, Cancel);
         var jobs = Assert.Single((await preview.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["due"]!.AsArray())!;

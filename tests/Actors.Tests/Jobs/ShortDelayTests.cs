@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Jobs;
 
-/// <summary>A delay below 5 s is awaited in the memory of the job's silo.</summary>
+/// <summary>A delay below 5 s may be awaited in the memory of the job's silo.</summary>
 [SecondTier]
 public sealed class ShortDelayTests
 {

@@ -162,19 +162,6 @@ public sealed class ShutdownTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_job_whose_end_is_not_stored_is_repeated_with_a_warning()
-    {
-        await StartAsync(WorkTime.Ample);
-        await EnqueueAsync("done");
-        var run = await _chores.UntilBegunAsync("done");
-
-        _host.LoseChange("done");
-        run.Return();
-
-        await _chores.UntilLoggedAsync("'chore/done' has run, but its outcome could not be stored");
-    }
-
-    [Fact]
     public async Task A_step_that_waits_for_its_slot_does_not_begin()
     {
         await StartAsync(WorkTime.Ample);

@@ -24,14 +24,16 @@ public sealed class SuspectTests
         _chores.Hurry("sound.2");
         var sound = await host.Client.Sagas.StartAsync("sound", new ErrandInput(), cancellationToken: Cancel);
         foreach (var id in new[] { "a", "b" }) await host.Client.Jobs.EnqueueAsync(new Chore(id), new JobOptions { Id = id }, Cancel);
-        var cause = poison == "job"
-            ? (await host.Client.Jobs.EnqueueAsync(new Chore(), new JobOptions { Id = "poison" }, Cancel)).Saga
-            : await host.Client.Sagas.StartAsync("poison", new ErrandInput(), cancellationToken: Cancel);
+        if (poison == "job") await host.Client.Jobs.EnqueueAsync(new Chore(), new JobOptions { Id = "poison" }, Cancel);
+        else await host.Client.Sagas.StartAsync("poison", new ErrandInput(), cancellationToken: Cancel);
         await Eventually.HoldsAsync(() => _chores.Running.Count == 4);
 
         await Eventually.HoldsAsync(LetTimePassAsync, "all work has ended or failed");
 
-        Assert.Equal(SagaErrorCodes.Poison, (await cause.DescribeAsync(Cancel)).Error?.Code);
+        var code = poison == "job"
+            ? (await host.Client.Jobs.Get<Chore>("poison").DescribeAsync(Cancel)).Error?.Code
+            : (await host.Client.Sagas.Get<Errand>("poison").DescribeAsync(Cancel)).Error?.Code;
+        Assert.Equal(SagaErrorCodes.Poison, code);
         Assert.Equal(SagaStatus.Completed, (await sound.DescribeAsync(Cancel)).Status);
         Assert.Equal(2, await host.Client.Jobs.CountAsync(new ListJobs { Status = JobStatus.Succeeded }, Cancel));
         Assert.Equal(takeOversMax, _chores.Begun.Count(IsPoison));
@@ -54,7 +56,7 @@ public sealed class SuspectTests
         Task LetLeasesExpireAsync()
         {
             ((TestClock)host.Services.GetRequiredService<TimeProvider>()).Advance(TimeSpan.FromMinutes(2));
-            return host.Services.GetRequiredService<JobPuller>().CatchUpAsync().WaitAsync(Eventually.DefaultTimeout, Cancel);
+            return host.PullJobsAsync();
         }
 
         static bool IsPoison(string id) => id.StartsWith("poison", StringComparison.Ordinal);

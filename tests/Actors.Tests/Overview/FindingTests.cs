@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Actors.Jobs;
+using Actors.Tests.Jobs;
 using Actors.Tests.Outbound;
 using Actors.Tests.Sagas;
-using Actors.Tests.Sagas.Jobs;
 using Actors.Tests.Support;
-using static Actors.Tests.Sagas.Jobs.JobDesk;
+using static Actors.Tests.Jobs.JobDesk;
 
 namespace Actors.Tests.Overview;
 

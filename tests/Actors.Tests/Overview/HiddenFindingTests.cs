@@ -1,7 +1,7 @@
 using Actors.Jobs;
-using Actors.Tests.Sagas.Jobs;
+using Actors.Tests.Jobs;
 using Actors.Tests.Support;
-using static Actors.Tests.Sagas.Jobs.JobDesk;
+using static Actors.Tests.Jobs.JobDesk;
 
 namespace Actors.Tests.Overview;
 

@@ -7,6 +7,7 @@ using Actors.Schedules;
 using Actors.Storage;
 using Actors.Testing;
 using Actors.Tests.Cli;
+using Actors.Tests.Jobs;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -20,7 +21,7 @@ public sealed class RecurringJobTests : IAsyncLifetime
     private static readonly Schedule Rare = new(ScheduleTarget.Enqueue(new Sync(Fails: false))) { Cron = "0 0 29 2 *" };
 
     private readonly Gates _gates = new();
-    private readonly Sagas.JobHost.ScopedLog _log = new();
+    private readonly JobHost.ScopedLog _log = new();
     private ActorsTestHost _host = null!;
     private bool _registers = true;
 

@@ -1,8 +1,7 @@
 using Actors.Entities;
 using Actors.Jobs;
 using Actors.Sagas;
-using Actors.Storage;
-using Microsoft.Extensions.DependencyInjection;
+using Actors.Tests.Jobs;
 using static Actors.Tests.Tenancy.Market;
 
 namespace Actors.Tests.Tenancy;
@@ -100,18 +99,6 @@ public sealed class EarlierRecordTests : MarketTest
     private async Task StoreUnderBareKeyAsync(string tenant, string key)
     {
         await As(tenant, () => Calls.AssignAsync(KeyDoor.Client, "template", "earlier", Hour));
-        var store = Host.Services.GetRequiredService<RecordStore>();
-        var row = (await store.ReadAsync(RecordKey.Create("saga/market-chore", $"template~tenant:{tenant}"), Cancel)).Record!;
-        var copy = new RecordWrite
-        {
-            Key = RecordKey.Create(row.Key.Kind, key),
-            Action = WriteAction.Insert,
-            ExpectedVersion = 0,
-            VersionStep = row.Version,
-            State = row.State,
-            Status = row.Status,
-            Tags = row.Tags,
-        };
-        Assert.Equal(WriteResult.Committed, await store.CommitAsync(copy));
+        await Host.CopyJobAsync("market-chore", $"template~tenant:{tenant}", [key]);
     }
 }

@@ -127,7 +127,7 @@ public sealed class TenantKeyTests : MarketTest
         foreach (var tenant in new[] { "acme", "bolt" }) await AssignAsync(tenant);
         await RunDueAsync();
 
-        await As("acme", () => Client.Sagas.Get("market-chore", Key).PurgeAsync());
+        await As("acme", () => Calls.SendAsync(HttpMethod.Post, $"sagas/market-chore/{Key}/purge"));
 
         Assert.True((await As("acme", () => Job.DescribeAsync())).IsPurged);
         Assert.False((await As("bolt", () => Job.DescribeAsync())).IsPurged);

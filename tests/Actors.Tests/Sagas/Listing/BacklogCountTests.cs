@@ -1,8 +1,5 @@
-using Actors.Jobs;
-using Actors.Overview;
 using Actors.Records;
 using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Storage.Memory;
 using Actors.Testing;
@@ -17,7 +14,6 @@ namespace Actors.Tests.Sagas;
 public sealed class BacklogCountTests : IAsyncLifetime
 {
     private const int Many = BacklogCounts.Cap + 5;
-    private const string SagaHash = "steps";
 
     private readonly FakeTimeProvider _time = new();
     private readonly MemoryDatabase _database = new(TimeProvider.System);
@@ -38,10 +34,10 @@ public sealed class BacklogCountTests : IAsyncLifetime
     public async Task A_large_number_is_counted_in_full_once_a_minute()
     {
         var counts = new BacklogCounts(Store, _time);
-        await StoreAsync("large", Many, SagaHash);
+        await StoreAsync("large", Many);
         Assert.Equal(Many, await CountAsync(counts, "large"));
 
-        await StoreAsync("large", 1, SagaHash);
+        await StoreAsync("large", 1);
         Assert.Equal(Many, await CountAsync(counts, "large"));
 
         _time.Advance(TimeSpan.FromMinutes(1));
@@ -52,72 +48,22 @@ public sealed class BacklogCountTests : IAsyncLifetime
     public async Task A_small_number_is_counted_on_every_call_beside_a_large_one()
     {
         var counts = new BacklogCounts(Store, _time);
-        await StoreAsync("large", Many, SagaHash);
-        await StoreAsync("small", 2, SagaHash);
+        await StoreAsync("large", Many);
+        await StoreAsync("small", 2);
         Assert.Equal(2, await CountAsync(counts, "small"));
 
-        await StoreAsync("small", 1, SagaHash);
+        await StoreAsync("small", 1);
 
         Assert.Equal(3, await CountAsync(counts, "small"));
-    }
-
-    [Fact]
-    public async Task The_overview_counts_a_backlog_of_jobs_once_a_minute()
-    {
-        var totals = new SagaTotals(Store, _time);
-        await StoreAsync("mail", Many, JobPlan.Hash);
-        Assert.Equal(Many, await totals.CountJobsAsync(JobStatus.Scheduled));
-
-        await StoreAsync("mail", 1, JobPlan.Hash);
-        Assert.Equal(Many, await totals.CountJobsAsync(JobStatus.Scheduled));
-
-        _time.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(Many + 1, await totals.CountJobsAsync(JobStatus.Scheduled));
-    }
-
-    [Fact]
-    public async Task The_inventory_counts_jobs_without_reading_them_all()
-    {
-        await StoreAsync("mail", 1000, JobPlan.Hash);
-
-        var inventory = await TakeInventoryAsync();
-
-        Assert.Equal([(JobPlan.Hash, 1000L)], inventory.Found.Select(sagas => (sagas.Class.Hash, sagas.Count)));
-        Assert.InRange(inventory.Rows, 1, 300);
-    }
-
-    [Theory]
-    [InlineData(-1)]
-    [InlineData(1)]
-    public async Task The_inventory_finds_sagas_that_started_before_or_after_the_jobs_of_their_name(int days)
-    {
-        await StoreAsync("mail", 1000, JobPlan.Hash);
-        await StoreAsync("mail", 2, SagaHash, days);
-
-        var inventory = await TakeInventoryAsync();
-
-        Assert.Equal([(JobPlan.Hash, 1000L), (SagaHash, 2L)], inventory.Found.Select(sagas => (sagas.Class.Hash, sagas.Count)).Order());
     }
 
     private static async Task<long> CountAsync(BacklogCounts counts, string name)
         => (await counts.CountUnfinishedAsync()).Single(count => count.Kind == SagaKeys.Kind(name)).Count;
 
-    private async Task<SagaInventory> TakeInventoryAsync()
-    {
-        var catalog = _host.Services.GetRequiredService<SagaCatalog>();
-        var inventory = new SagaInventory(Store, catalog, new BacklogCounts(Store, _time), TimeProvider.System);
-        await inventory.CountAsync(new HashSet<SagaVersion>(), Cancel).WaitAsync(Eventually.DefaultTimeout, Cancel);
-        return inventory;
-    }
-
     /// <summary>Stores paused rows, which no silo continues. Their keys follow all earlier ones.</summary>
-    private async Task StoreAsync(string name, int count, string hash, int days = 0)
+    private async Task StoreAsync(string name, int count)
     {
-        var saga = ListedNode.Saga(name, SagaStatus.Paused, ListedNode.Origin.AddDays(days)) with
-        {
-            PlanHash = hash,
-            Job = hash == JobPlan.Hash ? new JobState() : null,
-        };
+        var saga = ListedNode.Saga(name, SagaStatus.Paused, ListedNode.Origin);
         var (state, facets) = (StateJson.Write(saga), SagaFacets.Of(saga));
         var writes = Enumerable.Range(_stored, count).Select(number => new RecordWrite
         {

@@ -23,16 +23,15 @@ public sealed class SagaRowTests
         "retryAt":"2027-01-01T00:00:06+00:00","deadlineAt":"2027-01-01T00:00:07+00:00","lastAction":"x",
         "startedAt":"2027-01-01T00:00:08+00:00","updatedAt":"2027-01-01T00:00:09+00:00",
         "statusSince":"2027-01-01T00:00:12+00:00","version":10,
-        "metadata":{"trace":"t","context":{"Tenant":"acme"}},"dueAt":"2027-01-01T00:00:11+00:00",
-        "job":{"revision":9,"progress":{"percent":5,"message":"m"},"cancellation":{"step":"g","code":"h","detail":"i"}},"tags":["vip"],
+        "metadata":{"trace":"t","context":{"Tenant":"acme"}},"dueAt":"2027-01-01T00:00:11+00:00","tags":["vip"],
         "history":[{"at":"2027-01-01T00:00:10+00:00","op":"start","outcome":"accepted","attempt":0}]}
         """.ReplaceLineEndings("");
 
     [Fact]
     public void A_row_with_every_member_is_written_as_it_was_read()
     {
-        // The member "trace" is only read.
-        Assert.Equal(typeof(SagaRow).GetProperties().Length - 1, JsonNode.Parse(FullRow)!.AsObject().Count);
+        // The member "trace" is only read, and no saga has "job".
+        Assert.Equal(NamesOf(typeof(SagaRow)).Except(["Trace", "Job"]).Count(), JsonNode.Parse(FullRow)!.AsObject().Count);
         Assert.Equal(FullRow, StateJson.Write(StateJson.Read<SagaState>(FullRow)));
     }
 

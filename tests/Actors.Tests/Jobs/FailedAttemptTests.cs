@@ -1,7 +1,7 @@
 using Actors.Jobs;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 [Collection(nameof(JobHost))]
 public sealed class FailedAttemptTests(JobHost host)
@@ -35,7 +35,7 @@ public sealed class FailedAttemptTests(JobHost host)
 
         var trace = (await StopAsync(job)).StackTrace!;
 
-        Assert.InRange(trace.Length, 1_000, JobAttempts.TraceLengthMax);
+        Assert.InRange(trace.Length, 1_000, 6_000);
         Assert.Matches("(?s)JobFailedException.*Descend.*Caused by System.IO.IOException: Disk", trace);
         Assert.DoesNotContain('\uFFFD', trace);
 
@@ -64,7 +64,7 @@ public sealed class FailedAttemptTests(JobHost host)
         await StopAsync(job);
         Assert.NotEmpty((await job.CancelAsync(cancellationToken: Cancel)).FailedAttempts);
 
-        await job.Saga.PurgeAsync(cancellationToken: Cancel);
+        await host.Host.PurgeJobAsync(job);
 
         var purged = await job.DescribeAsync(Cancel);
         Assert.Equal((0, null), (purged.FailedAttempts.Length, purged.StackTrace));

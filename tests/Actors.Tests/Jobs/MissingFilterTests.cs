@@ -2,10 +2,11 @@ using Actors.Jobs;
 using Actors.Subscriptions;
 using Actors.Testing;
 using Actors.Tests.EntityFramework;
+using Actors.Tests.Sagas;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 /// <summary>Work has a tenant, but its process has no filter that would give it to the services.</summary>
 public sealed class MissingFilterTests

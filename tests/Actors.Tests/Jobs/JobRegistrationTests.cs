@@ -1,12 +1,10 @@
 using Actors.Jobs;
-using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using Actors.Testing;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 public sealed class JobRegistrationTests
 {
@@ -26,22 +24,16 @@ public sealed class JobRegistrationTests
 
     [Theory]
     [MemberData(nameof(BadSettings), DisableDiscoveryEnumeration = true)]
-    public void Bad_settings_are_faults(Action<JobBuilder<Letter>> configure, string fault)
-    {
-        var registry = new SagaRegistry([], jobs: [new JobRegistration(typeof(Scripted), typeof(Letter), configure)]);
-
-        Assert.Contains(fault, Assert.Single(registry.Faults), StringComparison.Ordinal);
-    }
+    public async Task Bad_settings_keep_a_silo_from_starting(Action<JobBuilder<Letter>> configure, string fault)
+        => Assert.Contains(fault, await FaultsAsync(actors => actors.AddJob<Scripted, Letter>(configure)), StringComparison.Ordinal);
 
     [Fact]
-    public void A_name_belongs_to_one_job_or_saga()
+    public async Task A_name_belongs_to_one_job_or_saga()
     {
-        var jobs = JobRegistration.Of(typeof(Scripted)).Concat(JobRegistration.Of(typeof(Rival)));
+        var faults = await FaultsAsync(actors => actors.AddSaga<Onboard>().AddSaga<Provision>().AddJob<Scripted>().AddJob<Rival>());
 
-        var faults = new SagaRegistry([new SagaDefinitionType(typeof(Onboard))], jobs: jobs).Faults;
-
-        Assert.Contains(faults, fault => fault.Contains("Scripted has its name, 'letter'", StringComparison.Ordinal));
-        Assert.Contains(faults, fault => fault.Contains("A saga class has its name, 'onboard'", StringComparison.Ordinal));
+        Assert.Contains("Scripted has its name, 'letter'", faults, StringComparison.Ordinal);
+        Assert.Contains("A saga class has its name, 'onboard'", faults, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,7 +51,7 @@ public sealed class JobRegistrationTests
         await host.Client.Jobs.EnqueueAsync(new Letter(), new() { Id = "running" }, Cancel);
         await Eventually.HoldsAsync(() => !script.Calls.IsEmpty);
         var waiting = await host.Client.Jobs.EnqueueAsync(new Letter(), new() { Id = "waiting" }, Cancel);
-        await Eventually.HoldsAsync(async () => (await waiting.Saga.DescribeAsync(Cancel)).WaitsFor == SagaWaitReason.Lock);
+        await UntilAsync(waiting, job => job.Status == JobStatus.Scheduled);
         await host.Client.Jobs.EnqueueAsync(new Fragile(), new() { Id = "later", Delay = TimeSpan.FromMinutes(30) }, Cancel);
 
         hasLimit = false;
@@ -101,6 +93,16 @@ public sealed class JobRegistrationTests
         await host.AdvanceAsync(TimeSpan.FromMinutes(10));
 
         Assert.Equal(JobStatus.Succeeded, (await StopAsync(host.Client.Jobs.Get<Letter>("old"))).Status);
+    }
+
+    private static async Task<string> FaultsAsync(Action<ActorsBuilder> configure)
+    {
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => ActorsTestHost.StartAsync(actors =>
+        {
+            configure(actors);
+            actors.Services.AddSingleton<Scripts>().AddScoped<Tenant>().AddScoped<Steps>();
+        }));
+        return refusal.Message;
     }
 
     private sealed class Rival : IJob<Letter>, IJob<LikeSaga>

@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
 using Actors.Jobs;
 using Actors.Tests.Cli;
+using Actors.Tests.Sagas;
 using Actors.Tests.Security;
 using Actors.Tests.Support;
 
-namespace Actors.Tests.Sagas.Jobs;
+namespace Actors.Tests.Jobs;
 
 /// <summary>A node with an API that wants tokens. Each test uses a class of jobs or a prefix of its own.</summary>
 public sealed class JobDesk : IAsyncLifetime

@@ -3,11 +3,12 @@ using System.Text.Json.Nodes;
 using Actors.Jobs;
 using Actors.Tests.Outbound;
 using Actors.Tests.Requests;
+using Actors.Tests.Sagas;
 using Actors.Tests.Security;
 using Actors.Tests.Support;
-using static Actors.Tests.Sagas.Jobs.JobDesk;
+using static Actors.Tests.Jobs.JobDesk;
 
-namespace Actors.Tests.Sagas.Jobs;
+namespace Actors.Tests.Jobs;
 
 /// <summary>An operator's action does what was confirmed, and its answer is true.</summary>
 public sealed class ConfirmedActionTests(JobDesk desk) : IClassFixture<JobDesk>
@@ -28,21 +29,20 @@ public sealed class ConfirmedActionTests(JobDesk desk) : IClassFixture<JobDesk>
     }
 
     [Theory]
-    [InlineData("fail", JobStatus.Failed, "jobs/actions/retry?", "retried")]
-    [InlineData("fail", JobStatus.Failed, "sagas/actions/retry?definition=chore&", "changed")]
-    [InlineData("throw", JobStatus.Retrying, "jobs/actions/retry?status=retrying&", "retried")]
-    public async Task A_retry_leaves_a_job_that_has_failed_after_the_count(string plan, JobStatus status, string action, string number)
+    [InlineData("fail", JobStatus.Failed, "jobs/actions/retry?")]
+    [InlineData("throw", JobStatus.Retrying, "jobs/actions/retry?status=retrying&")]
+    public async Task A_retry_leaves_a_job_that_has_failed_after_the_count(string plan, JobStatus status, string action)
     {
-        var prefix = $"b-{plan}-{number}-";
+        var prefix = $"b-{plan}-";
         await desk.AddAsync(new Chore(plan), status, new() { Id = $"{prefix}1" });
         var late = await desk.Jobs.EnqueueAsync(new Chore(plan), new() { Id = $"{prefix}2", Delay = TimeSpan.FromMinutes(1) }, Cancel);
-        var count = await Api.OkAsync($"GET sagas/count?prefix={prefix}");
+        var count = await Api.OkAsync($"GET jobs/count?prefix={prefix}");
         await Api.Host.AdvanceAsync(TimeSpan.FromMinutes(2));
         await Eventually.HoldsAsync(async () => (await late.DescribeAsync(Cancel)).Status == status);
 
         var reply = await Api.OkAsync($"POST {action}prefix={prefix}&asOf={count["asOf"]}");
 
-        Assert.Equal(1, (int)reply[number]!);
+        Assert.Equal(1, (int)reply["retried"]!);
     }
 
     [Fact]

@@ -1,11 +1,12 @@
 using Actors.Feed;
 using Actors.Jobs;
 using Actors.Tests.Cli;
+using Actors.Tests.Sagas;
 using Actors.Tests.Security;
 using Actors.Tests.Support;
-using static Actors.Tests.Sagas.Jobs.JobOperatorTests;
+using static Actors.Tests.Jobs.JobOperatorTests;
 
-namespace Actors.Tests.Sagas.Jobs;
+namespace Actors.Tests.Jobs;
 
 /// <summary>Pauses and failed attempts, as operators see them.</summary>
 public sealed class JobControlEndpointTests(Node fixture) : IClassFixture<Node>
@@ -64,7 +65,7 @@ public sealed class JobControlEndpointTests(Node fixture) : IClassFixture<Node>
         var attempt = Assert.Single(job["failedAttempts"]!.AsArray())!;
         Assert.Equal((1, "call-failed", "IOException: Not now."), ((int)attempt["number"]!, $"{attempt["code"]}", $"{attempt["detail"]}"));
         Assert.Matches("(?s)^System.IO.IOException: Not now.*Worker.RunAsync", $"{job["stackTrace"]}");
-        Assert.DoesNotContain("Actors.Sagas.", $"{job["stackTrace"]}", StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"at Actors\.(?!Tests\.)", $"{job["stackTrace"]}");
         Assert.Equal("call-failed", $"{hidden["failedAttempts"]![0]!["code"]}");
         Assert.DoesNotMatch("Not now|stackTrace", hidden.ToJsonString());
         Assert.DoesNotMatch("failedAttempts|stackTrace", listed.ToJsonString());

@@ -1,8 +1,8 @@
 using Actors.Jobs;
 using Actors.Tests.Support;
-using static Actors.Tests.Sagas.Jobs.JobDesk;
+using static Actors.Tests.Jobs.JobDesk;
 
-namespace Actors.Tests.Sagas.Jobs;
+namespace Actors.Tests.Jobs;
 
 /// <summary>An operator finds a job among many, and acts on many at once.</summary>
 public sealed class ManyJobsTests(JobDesk desk) : IClassFixture<JobDesk>
@@ -19,12 +19,13 @@ public sealed class ManyJobsTests(JobDesk desk) : IClassFixture<JobDesk>
     }
 
     [Fact]
-    public void The_start_of_an_input_has_no_half_of_a_character_or_of_a_secret()
+    public async Task The_start_of_an_input_has_no_part_of_a_long_secret()
     {
-        var filler = new string('x', JobInputs.StartLength - 2);
+        await desk.AddAsync(new Chore(Password: new string('x', 500)), JobStatus.Scheduled, Later("h-1"));
 
-        Assert.Equal($"\"{filler}…", JobInputs.StartOf($"\"{filler}😀\""));
-        Assert.Equal("""["***"]""", JobInputs.StartOf($$"""[{"{{SecretJson.Member}}":"{{filler}}{{filler}}"}]"""));
+        var job = (await desk.Api.OkAsync("GET jobs?prefix=h-"))["items"]![0]!;
+
+        Assert.Equal("""{"plan":"work","password":"***","text":""}""", $"{job["inputStart"]}");
     }
 
     [Fact]

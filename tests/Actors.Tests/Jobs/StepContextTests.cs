@@ -2,9 +2,9 @@ using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Tests.Support;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 /// <summary>The context of a request reaches the jobs and steps that it has caused, and no others.</summary>
 [Collection(nameof(JobHost))]
@@ -95,7 +95,7 @@ public sealed class StepContextTests(JobHost host)
         var job = await host.EnqueueAsync(new Letter(), (_, _, _) => Task.CompletedTask);
         await StopAsync(job);
 
-        await job.Saga.PurgeAsync(cancellationToken: Cancel);
+        await host.Host.PurgeJobAsync(job);
 
         var purged = await job.DescribeAsync(Cancel);
         Assert.Equal((JobStatus.Succeeded, true, 0), (purged.Status, purged.IsPurged, purged.Context.Count));

@@ -1,11 +1,10 @@
+using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using Actors.Jobs;
 using Actors.Tests.Support;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using static Actors.Tests.Sagas.Jobs.JobDesk;
+using static Actors.Tests.Jobs.JobDesk;
 
-namespace Actors.Tests.Sagas.Jobs;
+namespace Actors.Tests.Jobs;
 
 /// <summary>An operator sees whether the cluster keeps up with each class of jobs.</summary>
 public sealed class JobStatisticsTests(JobDesk desk) : IClassFixture<JobDesk>
@@ -94,11 +93,28 @@ public sealed class JobStatisticsTests(JobDesk desk) : IClassFixture<JobDesk>
 
     private static int Sum(JsonNode? minutes) => minutes!.AsArray().Sum(count => (int)count!);
 
-    private Task UntilAgeAsync(string name, Predicate<double> holds)
+    /// <summary>The listener also hears other hosts of this process. No job of that class waits on them.</summary>
+    private async Task UntilAgeAsync(string name, Predicate<double> holds)
     {
-        var monitor = desk.Api.Host.Services.GetServices<IHostedService>().OfType<JobMonitor>().Single();
-        return Eventually.StepAsync(
-            () => monitor.Observe().Any(age => $"{age.Tags[0].Value}" == name && holds(age.Value)),
-            () => desk.Api.Host.AdvanceAsync(JobMonitor.Period));
+        List<double> ages = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Name == "actors.job.age") self.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>((_, age, tags, _) =>
+        {
+            if (name.Equals(tags[0].Value)) ages.Add(age);
+        });
+        listener.Start();
+
+        await Eventually.StepAsync(IsReached, () => desk.Api.Host.AdvanceAsync(TimeSpan.FromSeconds(5)));
+
+        bool IsReached()
+        {
+            ages.Clear();
+            listener.RecordObservableInstruments();
+            return ages.Count > 0 && holds(ages.Max());
+        }
     }
 }

@@ -3,11 +3,12 @@ using System.Text.Json.Nodes;
 using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Tests.Cli;
+using Actors.Tests.Sagas;
 using Actors.Tests.Security;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Actors.Tests.Sagas.Jobs;
+namespace Actors.Tests.Jobs;
 
 /// <summary>What operators see of jobs, and do with them. The jobs of each test have ids of their own.</summary>
 public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixture<JobOperatorTests.Node>
@@ -78,7 +79,7 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
 
         var whole = await Api.OkAsync("GET jobs/errand/r-1");
         Assert.Equal(("failed", "acme", "fail"), ($"{whole["status"]}", $"{whole["context"]!["tenant"]}", $"{whole["input"]!["plan"]}"));
-        foreach (var path in (string[])["jobs/errand/r-1", "jobs?name=errand&prefix=r-", "sagas/errand/r-1"])
+        foreach (var path in (string[])["jobs/errand/r-1", "jobs?name=errand&prefix=r-"])
         {
             Assert.DoesNotMatch("acme|No way|plan", (await Api.OkAsync($"GET {path}", body: null, oncall)).ToJsonString());
         }
@@ -135,12 +136,12 @@ public sealed class JobOperatorTests(JobOperatorTests.Node fixture) : IClassFixt
 
         Assert.Contains(held.Items, job => job.Id == last.Id);
         Assert.All(held.Items, job => Assert.Equal((0, null), (job.Attempts, job.NextAttemptAt)));
-        await Task.WhenAll(jobs.Append(last).Select(job => job.Saga.TerminateAsync(cancellationToken: Cancel)).Select(IgnoreEndedAsync));
+        await Task.WhenAll(jobs.Append(last).Select(job => job.CancelAsync(cancellationToken: Cancel)).Select(IgnoreEndedAsync));
 
         static async Task IgnoreEndedAsync(Task ending)
         {
             var refused = await Record.ExceptionAsync(() => ending);
-            Assert.True(refused is null or ActorsException { Code: ActorsErrorCode.SagaActionConflict });
+            Assert.True(refused is null or ActorsException { Code: ActorsErrorCode.SagaNotCancellable });
         }
     }
 

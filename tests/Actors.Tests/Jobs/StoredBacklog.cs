@@ -4,7 +4,7 @@ using Actors.Jobs;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 /// <summary>Runs a class of jobs behind each limit on one host, and notes each attempt that exceeds its limit.</summary>
 /// <param name="mayEnd">How many jobs of a class can end before <see cref="Hurry"/>. So a backlog is left however slow the test is.</param>

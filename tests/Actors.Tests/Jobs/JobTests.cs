@@ -3,9 +3,9 @@ using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Tests.Support;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 [Collection(nameof(JobHost))]
 public sealed class JobTests(JobHost host)
@@ -80,7 +80,7 @@ public sealed class JobTests(JobHost host)
         await StopAsync(job);
         host.Script.Work[job.Id] = Succeeds;
 
-        await job.Saga.ActAsync(new ActOnSaga { Verb = SagaVerb.Retry, RequestId = "1", Input = """{"text":"right"}""" }, Cancel);
+        await host.Host.RetryWithInputAsync(job, """{"text":"right"}""");
 
         Assert.Equal(JobStatus.Succeeded, (await StopAsync(job)).Status);
         Assert.Equal(["wrong", "wrong", "right"], host.Script.CallsOf(job.Id));
@@ -202,7 +202,7 @@ public sealed class JobTests(JobHost host)
 
         // Its next attempt must wait for the lock.
         await host.Host.AdvanceAsync(TimeSpan.FromMinutes(2));
-        await Eventually.HoldsAsync(async () => (await failing.Saga.DescribeAsync(Cancel)).WaitsFor == SagaWaitReason.Lock);
+        Assert.Equal(JobStatus.Retrying, (await failing.DescribeAsync(Cancel)).Status);
         Assert.Single(host.Script.CallsOf(failing.Id));
         finish.SetResult();
 
@@ -228,7 +228,7 @@ public sealed class JobTests(JobHost host)
     }
 
     [Fact]
-    public async Task A_method_that_outlives_its_activation_keeps_its_slot()
+    public async Task A_method_keeps_its_slot_although_a_write_of_its_job_is_lost()
     {
         var finish = new TaskCompletionSource();
         var running = await host.EnqueueAsync(new Solo(), (_, _, _) => finish.Task);
@@ -237,10 +237,10 @@ public sealed class JobTests(JobHost host)
             new Solo(), (_, _, _) => finish.Task.IsCompleted ? finish.Task : throw new JobFailedException(""));
         await UntilAsync(next, job => job.Status == JobStatus.Scheduled);
 
-        // The renewal of its lease fails, which ends the activation.
+        // The silo notes regularly that it still runs the job.
         host.Host.LoseChange(running.Id);
         await host.Host.AdvanceAsync(TimeSpan.FromSeconds(10));
-        await UntilAsync(running, job => job.Status == JobStatus.Scheduled);
+        await host.Host.AdvanceAsync(TimeSpan.FromMinutes(1));
         finish.SetResult();
 
         Assert.Equal(JobStatus.Succeeded, (await StopAsync(next)).Status);

@@ -6,7 +6,7 @@ using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 /// <summary>A node whose jobs do what each test scripts. It selects no defaults.</summary>
 public sealed class JobHost : SharedHost

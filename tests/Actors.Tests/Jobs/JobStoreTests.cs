@@ -2,16 +2,14 @@ using System.Collections.Concurrent;
 using Actors.Cluster;
 using Actors.Jobs;
 using Actors.Records;
-using Actors.Sagas;
 using Actors.Testing;
 using Actors.Tests.Backups;
-using Actors.Tests.Jobs;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 [SecondTier]
 public sealed class JobStoreTests(SharedPostgres postgres)
@@ -156,7 +154,7 @@ public sealed class JobStoreTests(SharedPostgres postgres)
         var running = await jobs.EnqueueAsync(new Limited(tenant), new() { Id = $"{tenant}-running" }, Cancel);
         await Eventually.HoldsAsync(() => _script.CallsOf(running.Id).Length == 1);
         var waiting = await jobs.EnqueueAsync(new Limited(tenant), new() { Id = $"{tenant}-waiting" }, Cancel);
-        await Eventually.HoldsAsync(async () => (await waiting.Saga.DescribeAsync(Cancel)).WaitsFor == SagaWaitReason.Lock);
+        await UntilAsync(waiting, job => job.Status == JobStatus.Scheduled);
         var later = await jobs.EnqueueAsync(new Letter(), new() { Id = $"{tenant}-later", Delay = TimeSpan.FromDays(200) }, Cancel);
         var failed = await StopAsync(await jobs.EnqueueAsync(new Letter(), new() { Id = $"{tenant}-failed" }, Cancel));
         return [await running.DescribeAsync(Cancel), await waiting.DescribeAsync(Cancel), await later.DescribeAsync(Cancel), failed];

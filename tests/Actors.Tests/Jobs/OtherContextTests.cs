@@ -1,8 +1,8 @@
 using Actors.Jobs;
 using Actors.Sagas;
-using static Actors.Tests.Sagas.JobHost;
+using static Actors.Tests.Jobs.JobHost;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 /// <summary>A start that finds the saga of another context is never taken for a repeat in silence.</summary>
 [Collection(nameof(JobHost))]

@@ -6,7 +6,7 @@ using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
-namespace Actors.Tests.Sagas;
+namespace Actors.Tests.Jobs;
 
 /// <summary>A user's grain waits for a saga or a job that calls it back. The grain's key is also the id of that saga or job.</summary>
 public sealed class CallBackTests(CallBackTests.Node node) : IClassFixture<CallBackTests.Node>
