@@ -28,13 +28,15 @@ internal sealed class BacklogEndpoints : IStartupFilter
             "rate" => new Rate(),
             "hold" => new Hold(),
             "mail" => new Mail(),
+            "phased" => new Phased(),
             _ => throw new InvalidOperationException($"Unknown job '{batch.Name}'."),
         };
         var jobs = http.RequestServices.GetRequiredService<ActorsClient>().Jobs;
         using var context = ActorsContext.Set("tenant", batch.Tenant);
         try
         {
-            await Task.WhenAll(batch.Ids.Select(id => jobs.EnqueueAsync(input, new JobOptions { Id = id }, http.RequestAborted)));
+            var options = new JobOptions { Delay = batch.Delay };
+            await Task.WhenAll(batch.Ids.Select(id => jobs.EnqueueAsync(input, options with { Id = id }, http.RequestAborted)));
         }
         catch (ActorsException exception) when (exception.IsTransient)
         {
@@ -42,5 +44,5 @@ internal sealed class BacklogEndpoints : IStartupFilter
         }
     }
 
-    private sealed record Batch(string Name, string Tenant, string[] Ids);
+    private sealed record Batch(string Name, string Tenant, string[] Ids, TimeSpan? Delay);
 }

@@ -26,8 +26,12 @@ internal sealed record Mail;
 [Job("sync")]
 internal sealed record Sync(int Number);
 
+/// <summary>Writes, notes its idempotency key, and stays in the phase that its id names while the file <c>keep-phases</c> exists.</summary>
+[Job("phased")]
+internal sealed record Phased;
+
 internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions options)
-    : IJob<Slots>, IJob<Rate>, IJob<Hold>, IJob<Probe>, IJob<Mail>, IJob<Sync>
+    : IJob<Slots>, IJob<Rate>, IJob<Hold>, IJob<Probe>, IJob<Mail>, IJob<Sync>, IJob<Phased>
 {
     private static readonly TimeSpan Duration = TimeSpan.FromMilliseconds(50);
 
@@ -66,6 +70,18 @@ internal sealed class BacklogJobs(Books books, Journal journal, BacklogOptions o
         {
             journal.End(attempt);
         }
+    }
+
+    public async Task RunAsync(Phased input, JobContext job, CancellationToken cancellationToken)
+    {
+        await books.WriteOnceAsync("phased", job, cancellationToken);
+        journal.End(journal.Begin("phased", job.Id, tenant: job.IdempotencyKey));
+        if (!File.Exists(Path.Combine(options.Folder, "keep-phases"))) return;
+
+        var phase = job.Id.Split('-')[0];
+        if (phase == "retrying") throw new IOException("Not now.");
+        if (phase == "failed") throw new JobFailedException("No way.");
+        if (phase == "postponed") job.TryAgainIn(TimeSpan.FromDays(1));
     }
 
     private async Task WorkAsync(string name, JobContext job, CancellationToken cancellationToken)

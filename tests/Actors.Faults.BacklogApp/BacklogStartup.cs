@@ -26,6 +26,7 @@ internal sealed class BacklogStartup : IHostingStartup
             .AddJob<BacklogJobs, Hold>(job => job.Retry(1).ConcurrencyMax(AmpleSlots).Hold(x => x.Context["tenant"], options.Hold))
             .AddJob<BacklogJobs, Probe>(job => job.Retry(1))
             .AddJob<BacklogJobs, Sync>(job => job.Retry(1))
+            .AddJob<BacklogJobs, Phased>(job => job.Retry([TimeSpan.FromDays(1)]))
             .AddJob<BacklogJobs, Mail>(job => job.Retry(1));
 
         services.AddSingleton(options).AddSingleton<Journal>().AddHostedService<HeapWatch>().AddActorsFilter<EmptyFilter>();

@@ -84,7 +84,7 @@ internal sealed class Backlog(BacklogCluster cluster, IReadOnlyList<string> clas
 
     private async Task AssertNoneHasFailedAsync()
     {
-        var failed = (await cluster.CallAsync(HttpMethod.Get, "/v1/jobs?status=failed&limit=3")).GetProperty("items");
+        var failed = (await cluster.CallAsync(HttpMethod.Get, "/v1/jobs?status=failed&prefix=j-&limit=3")).GetProperty("items");
         Assert.True(failed.GetArrayLength() == 0, $"Jobs have failed, such as {failed}");
     }
 }

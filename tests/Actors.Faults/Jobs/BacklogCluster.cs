@@ -19,11 +19,15 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
     private readonly List<ServerProcess> _servers = [];
     private readonly ConcurrentDictionary<long, long> _kills = [];
     private string? _postgresBooks;
+    private volatile NodeProcess? _frozen;
     private int _turn;
 
     internal BacklogLimits Limits => limits;
 
     internal List<NodeProcess> Silos { get; } = [];
+
+    /// <summary>When processes were frozen, by their ids.</summary>
+    internal Dictionary<long, long> Freezes { get; } = [];
 
     /// <summary>Starts silos of this build, or of the one in that folder.</summary>
     internal async Task StartOnPostgresAsync(string? otherBuild = null, int silos = 3)
@@ -55,23 +59,47 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
         return StartAsync();
     }
 
+    /// <summary>While it is set, the jobs of the class <c>phased</c> stay in the phase that their id names.</summary>
+    internal void KeepPhases(bool keeps)
+    {
+        if (keeps) File.WriteAllText(_folder.Combine("keep-phases"), "");
+        else File.Delete(_folder.Combine("keep-phases"));
+    }
+
     /// <summary>Makes each job take two seconds, until <see cref="ReleaseBrake"/>.</summary>
     internal void Brake() => File.WriteAllText(_folder.Combine("brake"), "");
 
     internal void ReleaseBrake() => File.Delete(_folder.Combine("brake"));
 
-    /// <summary>Kills a silo while it runs a job. Without the brake, the kill could fall between two short ones.</summary>
+    /// <summary>Kills a silo while it runs a job.</summary>
     internal async Task KillAsync(NodeProcess silo)
     {
+        await BrakeJobOfAsync(silo);
+        Kill(silo);
+        ReleaseBrake();
+    }
+
+    internal void Kill(NodeProcess silo)
+    {
         var process = silo.ProcessId;
-        Brake();
-        var brakedAt = Stopwatch.GetTimestamp();
-        await Eventually.HoldsAsync(() => ReadJournals().Attempts.Exists(IsBraked), "the silo runs a job", Patience);
         silo.Kill();
         _kills[process] = Stopwatch.GetTimestamp();
+    }
+
+    /// <summary>Freezes a silo while it runs a job, until the others have declared it dead. It then wakes, and ends by itself.</summary>
+    internal async Task FreezeAsync(NodeProcess silo)
+    {
+        await BrakeJobOfAsync(silo);
+        _frozen = silo;
+        await silo.FreezeAsync(Cancel);
+        Freezes[silo.ProcessId] = Stopwatch.GetTimestamp();
         ReleaseBrake();
 
-        bool IsBraked(Attempt attempt) => attempt.Process.Id == process && attempt.Begin > brakedAt && attempt.Job.Name != "probe";
+        await Eventually.HoldsAsync(async () => await CountActiveSilosAsync() < Silos.Count, "the frozen silo is declared dead", Patience);
+        await silo.ThawAsync(Cancel);
+        await Eventually.HoldsAsync(() => silo.HasEnded, "the silo that was declared dead has ended", Patience);
+        Kill(silo);
+        _frozen = null;
     }
 
     /// <summary>Sends an idempotent request to the silos in turn, until one of them serves it.</summary>
@@ -83,6 +111,8 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
         async Task<JsonElement?> TrySendAsync()
         {
             var silo = Silos[Interlocked.Increment(ref _turn) % Silos.Count];
+            if (silo == _frozen) return null;
+
             try
             {
                 var (status, json) = await silo.Http.SendAsync(method, path, body, headers);
@@ -103,7 +133,7 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
     /// <summary>A silo ends by itself if its heap is full, or if the others have declared it dead.</summary>
     internal void AssertNoneHasEnded()
     {
-        if (Silos.Find(silo => silo.HasEnded) is { } ended) Assert.Fail($"A silo has ended by itself:\n{TailOf(ended)}");
+        if (Silos.Find(silo => silo != _frozen && silo.HasEnded) is { } ended) Assert.Fail($"A silo has ended by itself:\n{TailOf(ended)}");
     }
 
     internal async Task<long> CountAsync(string name, string status)
@@ -132,6 +162,23 @@ internal sealed class BacklogCluster(BacklogLimits limits) : IAsyncDisposable
     }
 
     private static string TailOf(NodeProcess silo) => string.Join('\n', silo.Output.Split('\n').TakeLast(40));
+
+    /// <summary>Without the brake, a fault could fall between two short jobs.</summary>
+    private Task BrakeJobOfAsync(NodeProcess silo)
+    {
+        var process = silo.ProcessId;
+        Brake();
+        var brakedAt = Stopwatch.GetTimestamp();
+        return Eventually.HoldsAsync(() => ReadJournals().Attempts.Exists(IsBraked), "the silo runs a job", Patience);
+
+        bool IsBraked(Attempt attempt) => attempt.Process.Id == process && attempt.Begin > brakedAt && attempt.Job.Name != "probe";
+    }
+
+    private async Task<int> CountActiveSilosAsync()
+    {
+        var silos = (await CallAsync(HttpMethod.Get, "/v1/cluster")).GetProperty("silos");
+        return silos.EnumerateArray().Count(silo => silo.Text("status") == "active");
+    }
 
     private NodeProcess AddSilo(Dictionary<string, string> settings)
     {

@@ -14,11 +14,11 @@ internal static class BacklogJudge
         var ofProcesses = journals.Attempts.CountBy(attempt => attempt.Process).Select(process => process.Value);
         output.WriteLine($"Attempts of each process: {string.Join(", ", ofProcesses)}. Kills cut off {journals.CutOff}.");
 
-        var violations = CheckBooks(backlog, await cluster.ReadBooksAsync());
+        var violations = CheckBooks(backlog, (await cluster.ReadBooksAsync()).FindAll(row => row.Name != PhasedJobs.Name));
         foreach (var name in backlog.Classes)
         {
             var attempts = journals.Attempts.FindAll(attempt => attempt.Job.Name == name);
-            var (peak, limit) = Measure(name, attempts, cluster.Limits);
+            var (peak, limit) = Measure(name, [.. UntilFreezes(attempts, cluster.Freezes)], cluster.Limits);
             var seconds = Stopwatch.GetElapsedTime(attempts.Min(one => one.Begin), attempts.Max(one => one.Begin)).TotalSeconds;
             var rate = $"{attempts.Count} attempts in {seconds:F0} s, {attempts.Count / seconds:F0} a second";
             output.WriteLine($"{name}: {rate}. They used up to {peak.Length} of the limit of {limit}.");
@@ -28,6 +28,16 @@ internal static class BacklogJudge
         var ranAnyway = journals.Attempts.Where(attempt => attempt.Begin > backlog.Cancelled.GetValueOrDefault(attempt.Job, long.MaxValue));
         violations.AddRange(ranAnyway.Select(attempt => $"{attempt.Job} has begun after it was cancelled."));
         Assert.True(violations.Count == 0, $"{violations.Count} violations:\n{string.Join('\n', violations.Take(20))}");
+    }
+
+    /// <summary>No limit holds for a silo that was declared dead. It runs its attempts on when it wakes.</summary>
+    private static IEnumerable<Attempt> UntilFreezes(List<Attempt> attempts, Dictionary<long, long> freezes)
+    {
+        foreach (var attempt in attempts)
+        {
+            var frozenAt = freezes.GetValueOrDefault(attempt.Process.Id, long.MaxValue);
+            if (attempt.Begin < frozenAt) yield return attempt with { End = Math.Min(attempt.End, frozenAt) };
+        }
     }
 
     private static List<string> CheckBooks(Backlog backlog, List<BacklogJob> books)

@@ -3,7 +3,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Faults.Jobs;
 
-/// <summary>Drains a backlog behind each limit while silos are killed. The README has the variables that select its size.</summary>
+/// <summary>Drains a backlog behind each limit while silos are killed and frozen. The README says how to select its size.</summary>
 public sealed class BacklogTests
 {
     private const int DefaultJobs = 400;
@@ -23,8 +23,19 @@ public sealed class BacklogTests
         await using var cluster = new BacklogCluster(Limits);
         await cluster.StartOnPostgresAsync();
 
-        // A small backlog would end before a second kill.
-        await RunAsync(cluster, victims: Jobs < WideLimitsFrom ? cluster.Silos[..1] : cluster.Silos);
+        // A small backlog would end before a second fault.
+        if (Jobs < WideLimitsFrom) await RunAsync(cluster, killed: cluster.Silos[..1], frozen: null);
+        else await RunAsync(cluster, killed: cluster.Silos, frozen: cluster.Silos[0]);
+    }
+
+    [Fact]
+    [Seconds(60)]
+    public async Task A_backlog_drains_although_a_silo_freezes_until_it_is_declared_dead()
+    {
+        await using var cluster = new BacklogCluster(Limits);
+        await cluster.StartOnPostgresAsync();
+
+        await RunAsync(cluster, killed: [], frozen: cluster.Silos[0]);
     }
 
     [Fact]
@@ -34,33 +45,35 @@ public sealed class BacklogTests
         await using var cluster = new BacklogCluster(Limits);
         await cluster.StartOnSqliteAsync();
 
-        await RunAsync(cluster, victims: cluster.Silos);
+        await RunAsync(cluster, killed: cluster.Silos, frozen: null);
     }
 
     private static string? Setting(string name) => Environment.GetEnvironmentVariable($"ACTORS_BACKLOG_{name}");
 
-    private static async Task RunAsync(BacklogCluster cluster, List<NodeProcess> victims)
+    private static async Task RunAsync(BacklogCluster cluster, List<NodeProcess> killed, NodeProcess? frozen)
     {
         Assert.Subset(BacklogLimits.Classes.ToHashSet(), Classes.ToHashSet());
         var backlog = new Backlog(cluster, Classes);
 
-        await new BacklogProbes(cluster).RunBesideAsync(DrainAsync(cluster, backlog, victims));
+        await new BacklogProbes(cluster).RunBesideAsync(DrainAsync(cluster, backlog, killed, frozen));
 
         await BacklogJudge.JudgeAsync(cluster, backlog);
     }
 
-    private static async Task DrainAsync(BacklogCluster cluster, Backlog backlog, List<NodeProcess> victims)
+    private static async Task DrainAsync(BacklogCluster cluster, Backlog backlog, List<NodeProcess> killed, NodeProcess? frozen)
     {
-        await Task.WhenAll(backlog.EnqueueAsync(Jobs), KillInTurnAsync());
+        await Task.WhenAll(backlog.EnqueueAsync(Jobs), DisturbInTurnAsync());
         await backlog.UntilDrainedAsync();
 
-        async Task KillInTurnAsync()
+        async Task DisturbInTurnAsync()
         {
+            List<NodeProcess> victims = frozen is null ? killed : [.. killed, frozen];
             var share = Jobs * Classes.Count / (victims.Count + 2);
             foreach (var (index, silo) in victims.Index())
             {
                 await backlog.UntilWrittenAsync(share * (index + 1));
-                await cluster.KillAsync(silo);
+                if (index < killed.Count) await cluster.KillAsync(silo);
+                else await cluster.FreezeAsync(silo);
                 await silo.StartAsync(Cancel);
             }
         }

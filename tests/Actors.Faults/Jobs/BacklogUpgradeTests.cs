@@ -6,7 +6,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Faults.Jobs;
 
-/// <summary>Silos of the previous release get a backlog behind each limit, and this build takes it over after one stop.</summary>
+/// <summary>Silos of the previous release get jobs behind each limit and in every phase. This build takes over after one stop.</summary>
 public sealed class BacklogUpgradeTests
 {
     private const int FirstJobs = 1000;
@@ -21,19 +21,26 @@ public sealed class BacklogUpgradeTests
         await using var cluster = new BacklogCluster(BacklogLimits.Tight with { Slots = 5 });
         await cluster.StartOnPostgresAsync(release.SiloFolder);
         var backlog = new Backlog(cluster, BacklogLimits.Classes);
+        var phased = new PhasedJobs(cluster);
+        await phased.EnqueueAsync();
         cluster.Brake();
         await backlog.EnqueueAsync(FirstJobs);
         await UntilOldSilosAreAsync(cluster, release);
 
-        await Task.WhenAll(cluster.Silos.Select(StopAsync));
+        // The silo that is killed leaves jobs that have written, and still have their driver and their lock.
+        await Task.WhenAll(cluster.Silos[1..].Select(StopAsync));
+        await cluster.KillAsync(cluster.Silos[0]);
+        cluster.Brake();
         foreach (var silo in cluster.Silos) silo.OtherBuild = null;
         await Task.WhenAll(cluster.Silos.Select(silo => silo.StartAsync(Cancel)));
 
         await UntilOldSilosAreAsync(cluster, release);
         await UseWaitingJobsAsync(cluster, backlog);
+        await phased.AssertUnchangedAsync();
         cluster.ReleaseBrake();
         await backlog.UntilDrainedAsync();
 
+        await phased.FinishAsync();
         await BacklogJudge.JudgeAsync(cluster, backlog);
     }
 
