@@ -19,12 +19,12 @@ internal sealed record BenchOptions
                           scale or reads, which need redis-server too
           --records <n>   the size of the large store of pages (default 3000000), or queries, backup or memory (1000000), 60000 to 30000000
           --only jobs     one application with Actors, Wolverine and Hangfire; or one of its lines: job-start, job-idle, job-rate;
-                          takes --no-peers, and --against with another build of WithActors
+                          takes --no-peers, and --against with another build of WithActors; job-rate has Quartz too, and takes --sides
           --only backlog  a backlog in that application, and with Quartz; or one of its lines: backlog-waiting, backlog-drain,
                           backlog-callers; takes --seconds, --no-peers, --against and these:
           --backlog <n>   the number of jobs, timers or sagas, 1000 to 10000000 (default 100000)
           --warm-up <n>   the seconds before each window, 1 to 600 (default 20)
-          --sides <list>  some of actors,hangfire,wolverine,quartz
+          --sides <list>  some of actors,hangfire,wolverine,quartz,actors-sqlite,actors-outbox
           --cases <list>  some of the limits concurrency,rate,hold, or of the overdue timers,sagas
           --only saga-locks  --waiters <n> sagas wait for one lock, 1 to 100000 (default 10000)
           --only overload what a silo finishes while it is offered four times its peak; takes --against and --work too
@@ -81,6 +81,9 @@ internal sealed record BenchOptions
     internal bool HasBacklog => BacklogWaiting || BacklogDrain || BacklogCallers;
 
     internal BacklogOptions Backlog { get; private init; } = new();
+
+    /// <summary>The sides of the rate of jobs, and of backlogs.</summary>
+    internal IEnumerable<string> JobSides => Backlog.Sides.Where(side => Peers || side.StartsWith("Actors", StringComparison.Ordinal));
 
     internal bool Timers => Only is "timers";
 

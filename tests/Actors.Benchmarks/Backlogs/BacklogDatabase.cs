@@ -58,7 +58,7 @@ internal sealed class BacklogDatabase(PostgresServer server) : IAsyncDisposable
     internal async Task<(long Rows, long LogBytes)> ReadWritesAsync(CancellationToken cancellationToken)
     {
         var rows = await ReadAsync<long>(
-            "select sum(n_tup_ins + n_tup_upd + n_tup_del)::bigint from pg_stat_user_tables", cancellationToken);
+            "select coalesce(sum(n_tup_ins + n_tup_upd + n_tup_del), 0)::bigint from pg_stat_user_tables", cancellationToken);
         return (rows, await ReadAsync<long>("select (pg_current_wal_insert_lsn() - '0/0')::bigint", cancellationToken));
     }
 

@@ -27,8 +27,10 @@ internal sealed class BacklogLines(BenchOptions options, CancellationToken cance
 
         if (options.BacklogDrain)
         {
-            Print($"| draining | fresh jobs/s | overdue jobs/s | of fresh | ratio | CPU, µs: application | PostgreSQL | live heap, MB |");
-            Print($"|---|---:|---:|---:|---:|---:|---:|---:|");
+            Print(
+                $"| draining | fresh jobs/s | overdue jobs/s | of fresh | ratio | CPU, µs: application | PostgreSQL | live heap, MB ",
+                $"| allocated, bytes |");
+            Print($"|---|---:|---:|---:|---:|---:|---:|---:|---:|");
             await RunRowsAsync(["overdue"], DrainAsync);
         }
 
@@ -42,7 +44,8 @@ internal sealed class BacklogLines(BenchOptions options, CancellationToken cance
 
     private static bool Has(string library, string backlogCase) => backlogCase switch
     {
-        "overdue" or "concurrency" => true,
+        "overdue" => library is not JobApp.WithOutbox,
+        "concurrency" => library is not (JobApp.OnSqlite or JobApp.WithOutbox),
         "hold" => library is "Actors" or "Quartz",
         _ => library is "Actors",
     };
@@ -57,7 +60,7 @@ internal sealed class BacklogLines(BenchOptions options, CancellationToken cance
     {
         foreach (var backlogCase in cases)
         {
-            var libraries = options.Backlog.Sides.Where(library => Has(library, backlogCase) && (options.Peers || library is "Actors"));
+            var libraries = options.JobSides.Where(library => Has(library, backlogCase));
             foreach (var app in libraries.Select(JobApp.With).Concat(options.Against.Select(JobApp.In)))
             {
                 var server = await PostgresServer.TryStartAsync(cancellationToken)
@@ -94,7 +97,8 @@ internal sealed class BacklogLines(BenchOptions options, CancellationToken cance
         Print(
             $"| {side.App.Name} | {fresh.Rate:N0} | {overdue.Rate:N0} | {overdue.Rate / fresh.Rate:0.00}x ",
             $"| {_firstDrainRate / overdue.Rate:0.00}x | {1e6 * overdue.AppCores / overdue.Rate:N0} ",
-            $"| {1e6 * overdue.DatabaseCores / overdue.Rate:N0} | {overdue.HeapBytes / Megabyte:N0} |");
+            $"| {1e6 * overdue.DatabaseCores / overdue.Rate:N0} | {overdue.HeapBytes / Megabyte:N0} ",
+            $"| {overdue.AllocatedBytes / overdue.Rate:N0} |");
     }
 
     private async Task CallAsync(BacklogSide side, string work)

@@ -1,9 +1,11 @@
+using Actors.Benchmarks.Jobs;
+
 namespace Actors.Benchmarks.Backlogs;
 
-/// <summary>The options that only the lines about backlogs have.</summary>
+/// <summary>The options of the lines about backlogs. The rate of jobs takes the sides too.</summary>
 internal sealed record BacklogOptions
 {
-    internal static readonly string[] AllSides = ["Actors", "Hangfire", "Wolverine", "Quartz"];
+    internal static readonly string[] AllSides = ["Actors", "Hangfire", "Wolverine", "Quartz", JobApp.OnSqlite, JobApp.WithOutbox];
     internal static readonly string[] Limits = ["concurrency", "rate", "hold"];
     internal static readonly string[] DueWork = ["timers", "sagas"];
 

@@ -30,11 +30,14 @@ internal sealed class BacklogSide(JobApp app, PostgresServer server, BenchOption
         var id = await app.StoreAsync(delay, cancellationToken);
         var due = Task.Delay(delay, cancellationToken);
         await Task.Delay(Settling, cancellationToken);
-        await _database.KeepOriginalAsync(CopiedTable.Of(app.Name, id), cancellationToken);
+        using var sqlite = app.SqlitePath is { } path ? new SqliteBacklog(path) : null;
+        if (sqlite is not null) sqlite.KeepOriginal(id);
+        else await _database.KeepOriginalAsync(CopiedTable.Of(app.Name, id), cancellationToken);
         await app.StopAsync(cancellationToken);
 
         var started = Stopwatch.GetTimestamp();
-        await _database.CopyAsync(options.Backlog.Size, cancellationToken);
+        if (sqlite is not null) sqlite.Copy(options.Backlog.Size);
+        else await _database.CopyAsync(options.Backlog.Size, cancellationToken);
         await Console.Error.WriteLineAsync($"Filled the database of {app.Name} in {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s.");
         await due;
         await app.TimeStartAsync(cancellationToken);
@@ -57,6 +60,7 @@ internal sealed class BacklogSide(JobApp app, PostgresServer server, BenchOption
             Arrivals = arrivals,
             RowWrites = (writes.Rows - writesBefore.Rows) / seconds,
             LogBytes = (writes.LogBytes - writesBefore.LogBytes) / seconds,
+            AllocatedBytes = cost.AllocatedBytes / seconds,
             AppCores = cost.App / seconds,
             DatabaseCores = cost.Database / seconds,
             HeapBytes = await app.ReadAsync("heap", cancellationToken),
@@ -89,6 +93,9 @@ internal sealed record BacklogWindow
 
     /// <summary>Per second.</summary>
     internal required double LogBytes { get; init; }
+
+    /// <summary>Per second.</summary>
+    internal required double AllocatedBytes { get; init; }
 
     internal required double AppCores { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using Actors.Benchmarks.Locking;
@@ -7,11 +8,14 @@ using Actors.Tests.Support;
 
 namespace Actors.Benchmarks.Jobs;
 
-/// <summary>One of the applications in Actors.Benchmarks.Apps, as a process.</summary>
+/// <summary>One of the applications in Actors.Benchmarks.Apps, or WithActorsVariants, as a process.</summary>
 /// <param name="name">Its name in the tables.</param>
 /// <param name="program">The path of its assembly.</param>
 internal sealed partial class JobApp(string name, string program) : ServerProcess("app")
 {
+    internal const string OnSqlite = "Actors-SQLite";
+    internal const string WithOutbox = "Actors-Outbox";
+
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromMinutes(15) };
     private readonly Dictionary<string, string> _variables = [];
     private PostgresServer? _postgres;
@@ -19,12 +23,15 @@ internal sealed partial class JobApp(string name, string program) : ServerProces
 
     internal string Name => name;
 
+    /// <summary>Null if its store is PostgreSQL.</summary>
+    internal string? SqlitePath => name is OnSqlite ? Path.Combine(Folder, "actors.db") : null;
+
     protected override IReadOnlyDictionary<string, string> Variables => _variables;
 
     internal static JobApp With(string library)
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);
-        var project = $"With{library}";
+        var project = library is OnSqlite or WithOutbox ? "WithActorsVariants" : $"With{library}";
         return new JobApp(library, Path.Combine(output.Parent!.Parent!.FullName, project, output.Name, $"{project}.dll"));
     }
 
@@ -42,6 +49,7 @@ internal sealed partial class JobApp(string name, string program) : ServerProces
         _variables["Actors__Silo__Port"] = $"{LoopbackPorts.Next()}";
         _variables["Actors__Silo__GatewayPort"] = $"{LoopbackPorts.Next()}";
         _variables["ConnectionStrings__postgres"] = postgres.ConnectionString;
+        if (SqlitePath is { } path) _variables["ConnectionStrings__sqlite"] = path;
     }
 
     /// <summary>Starts it once, so that later starts find its tables.</summary>
@@ -65,13 +73,14 @@ internal sealed partial class JobApp(string name, string program) : ServerProces
             => TimeSpan.FromTicks(long.Parse(line.Groups[group].Value, CultureInfo.InvariantCulture) - launched.UtcTicks).TotalSeconds;
     }
 
-    /// <summary>Returns the processor time of the application and of PostgreSQL during some work.</summary>
+    /// <summary>Returns the processor time of the application and of PostgreSQL during some work, and the allocations.</summary>
     internal async Task<AppCost> MeterAsync(Func<Task> work)
     {
+        var allocated = await ReadAllocatedAsync();
         var meter = ProcessorMeter.Start([("app", this), ("database", _postgres!)]);
         await work();
         var seconds = meter.Read().ToDictionary();
-        return new AppCost(seconds["app"], seconds["database"]);
+        return new AppCost(seconds["app"], seconds["database"], await ReadAllocatedAsync() - allocated);
     }
 
     internal async Task<JobRound> LoadAsync(int callers, TimeSpan length, CancellationToken cancellationToken)
@@ -100,6 +109,14 @@ internal sealed partial class JobApp(string name, string program) : ServerProces
 
     private Uri AddressOf(string path) => new($"http://127.0.0.1:{Port}/{path}");
 
+    // The build of an older commit lacks the endpoint.
+    private async Task<double> ReadAllocatedAsync()
+    {
+        using var response = await _http.GetAsync(AddressOf("allocated"));
+        if (response.StatusCode is HttpStatusCode.NotFound) return double.NaN;
+        return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<long>();
+    }
+
     private async Task<HttpResponseMessage> PostAsync(string path, CancellationToken cancellationToken)
     {
         var response = await _http.PostAsync(AddressOf(path), content: null, cancellationToken);
@@ -115,8 +132,8 @@ internal sealed partial class JobApp(string name, string program) : ServerProces
 /// <summary>Seconds from the start of the process.</summary>
 internal sealed record AppStart(double Ready, double FirstJob);
 
-/// <summary>Seconds of processor time.</summary>
-internal sealed record AppCost(double App, double Database);
+/// <summary>Seconds of processor time, and the bytes that the application has allocated.</summary>
+internal sealed record AppCost(double App, double Database, double AllocatedBytes);
 
 /// <summary>What an application reports about a span of load.</summary>
 internal sealed record JobRound(double Rate, TimeSpan P50, TimeSpan P99, int Jobs, long Compilations);

@@ -9,10 +9,28 @@ internal static class JobBench
 
     internal static async Task RunAsync(BenchOptions options, CancellationToken cancellationToken)
     {
-        var others = options.Against.Select(JobApp.In);
-        var peers = (options.Peers ? Peers : []).Select(JobApp.With);
-        List<JobApp> withJobs = [JobApp.With("Actors"), .. others, .. peers];
-        List<JobApp> all = [.. withJobs, JobApp.With("Orleans")];
+        if (options.JobStart || options.JobIdle)
+        {
+            var peers = (options.Peers ? Peers : []).Select(JobApp.With);
+            List<JobApp> apps = [JobApp.With("Actors"), .. options.Against.Select(JobApp.In), .. peers, JobApp.With("Orleans")];
+            await RunAsync(apps, () => CompareFootprintsAsync(apps), cancellationToken);
+        }
+
+        if (options.JobRate)
+        {
+            List<JobApp> apps = [.. options.JobSides.Select(JobApp.With), .. options.Against.Select(JobApp.In)];
+            await RunAsync(apps, () => RateLines.CompareAsync(apps, options.Length, cancellationToken), cancellationToken);
+        }
+
+        async Task CompareFootprintsAsync(List<JobApp> apps)
+        {
+            if (options.JobStart) await FootprintLines.CompareStartsAsync(apps, cancellationToken);
+            if (options.JobIdle) await FootprintLines.CompareIdleAsync(apps, cancellationToken);
+        }
+    }
+
+    private static async Task RunAsync(List<JobApp> all, Func<Task> compare, CancellationToken cancellationToken)
+    {
         List<PostgresServer> servers = [];
         try
         {
@@ -24,9 +42,7 @@ internal static class JobBench
                 await app.PrepareAsync(servers[^1], cancellationToken);
             }
 
-            if (options.JobStart) await FootprintLines.CompareStartsAsync(all, cancellationToken);
-            if (options.JobIdle) await FootprintLines.CompareIdleAsync(all, cancellationToken);
-            if (options.JobRate) await RateLines.CompareAsync(withJobs, options.Length, cancellationToken);
+            await compare();
         }
         finally
         {

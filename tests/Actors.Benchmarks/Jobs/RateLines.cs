@@ -25,8 +25,9 @@ internal static class RateLines
             await WarmUpAsync(app, cancellationToken);
         }
 
-        Console.WriteLine("| jobs | callers | per second | ratio | p50, ms | ratio | CPU, µs: application | PostgreSQL |");
-        Console.WriteLine("|---|---:|---:|---:|---:|---:|---:|---:|");
+        Console.WriteLine(
+            "| jobs | callers | per second | ratio | p50, ms | ratio | CPU, µs: application | PostgreSQL | allocated, bytes |");
+        Console.WriteLine("|---|---:|---:|---:|---:|---:|---:|---:|---:|");
         await CompareAsync(apps, Many, length, cancellationToken);
         await CompareAsync(apps, callers: 1, length, cancellationToken);
         foreach (var app in apps) await app.StopAsync(cancellationToken);
@@ -57,13 +58,15 @@ internal static class RateLines
 
         foreach (var app in apps)
         {
-            var microsecondsEach = 1e6 / rounds[app].Sum(round => round.Jobs);
+            var jobs = rounds[app].Sum(round => round.Jobs);
+            var microsecondsEach = 1e6 / jobs;
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {app.Name} | {callers} | {Median(app, Rate):N0} | {Ratio(app, Rate):0.00}x "
                     + $"| {Median(app, Time):0.00} | {Ratio(app, Time):0.00}x "
                     + $"| {costs[app].Sum(cost => cost.App) * microsecondsEach:N0} "
-                    + $"| {costs[app].Sum(cost => cost.Database) * microsecondsEach:N0} |"));
+                    + $"| {costs[app].Sum(cost => cost.Database) * microsecondsEach:N0} "
+                    + $"| {costs[app].Sum(cost => cost.AllocatedBytes) / jobs:N0} |"));
         }
 
         double Median(JobApp app, Func<JobRound, double> figure) => Side.Median([.. rounds[app].Select(figure)]);
