@@ -41,7 +41,7 @@ public sealed class ActorsClient : IAsyncDisposable, IDisposable
         Outboxes = new Outboxes.OutboxClient(calls);
         RateLimits = new RateLimits.RateLimitClient(calls, time);
         Sagas = new Sagas.SagaClient(calls, time);
-        Jobs = new Jobs.JobClient(Sagas, time);
+        Jobs = new Jobs.JobClient(calls, time);
         Schedules = new Schedules.ScheduleClient(calls);
         Subscriptions = new Subscriptions.SubscriptionClient(calls, time);
     }

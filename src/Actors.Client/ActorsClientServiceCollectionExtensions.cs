@@ -70,6 +70,7 @@ public static class ActorsClientServiceCollectionExtensions
         }
 
         var calls = ActivatorUtilities.CreateInstance<GrainCalls>(provider);
+        calls.RealTime = provider.GetKeyedService<TimeProvider>(Clocks.Real) ?? calls.RealTime;
         calls.Stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
         calls.Shutdown = provider.GetRequiredService<HostShutdown>();
         var lifetime = provider.GetService<OrleansLifetime>();

@@ -20,7 +20,8 @@ internal static class OrleansLogLevels
         // Orleans logs with the names of these classes which grains they watch.
         ("Actors.Cluster.DatabaseProbe", LogLevel.Warning),
         ("Actors.Cluster.StoreIdService", LogLevel.Warning),
-        ("Actors.Jobs.JobInputService", LogLevel.Warning),
+        ("Actors.Jobs.JobClassService", LogLevel.Warning),
+        ("Actors.Jobs.JobService", LogLevel.Warning),
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
         ("Actors.Sagas.SagaBuildService", LogLevel.Warning),
         ("Actors.Schedules.ScheduleBuildService", LogLevel.Warning),

@@ -29,7 +29,7 @@ internal sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider 
 
     IStartIndex IStoreDriver.Starts => new SqliteStartIndex(Open.Lister, Open.Writer);
 
-    IEntryIndex IStoreDriver.Entries => new SqliteEntryIndex(Open.Reader, Open.Lister, Open.Writer, _clock);
+    IEntryIndex IStoreDriver.Entries => new SqliteEntryIndex(Open.Lister, Open.Writer, _clock);
 
     IQueueScanner IStoreDriver.Queue => new SqliteQueueScanner(Open.Reader, Open.Lister, _clock);
 

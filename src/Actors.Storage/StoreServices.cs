@@ -64,9 +64,6 @@ internal sealed class StoreListings(RecordStore store) : StoreService(store)
 
     internal StoreQueue Queue => Store.Queue;
 
-    /// <summary>False while a database has no table of tags.</summary>
-    internal bool CanScanEntries => Entries.CanScan;
-
     internal IReadOnlyList<Task<IReadOnlyList<DueRecord>>> ScanDue(SlotRange slots, int limit, CancellationToken cancellationToken)
         => Store.ScanDue(slots, limit, cancellationToken);
 

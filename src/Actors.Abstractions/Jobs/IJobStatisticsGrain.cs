@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Sagas;
 
 namespace Actors.Jobs;
 
@@ -13,6 +14,10 @@ internal interface IJobStatisticsGrain : IGrainWithStringKey
     /// <summary>Returns how long the oldest waiting job of each class has waited: zero if none waits, or in a pause.</summary>
     [Alias("ReadAges")]
     Task<ImmutableDictionary<string, TimeSpan>> ReadAgesAsync(CancellationToken cancellationToken);
+
+    /// <summary>Returns the unfinished jobs whose class no silo has, by name.</summary>
+    [Alias("FindStranded")]
+    Task<ImmutableArray<StrandedSagas>> FindStrandedAsync(CancellationToken cancellationToken);
 
     /// <summary>Replaces the last report of a silo.</summary>
     [Alias("Report")]
@@ -32,13 +37,13 @@ internal sealed record JobStatistics
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The jobs whose time has come, and that have not begun. Without a queue to scan, all that are scheduled.</summary>
+    /// <summary>The jobs whose time has come, and that have not begun.</summary>
     [Id(1)]
     public long Waiting { get; init; }
 
-    /// <summary>The jobs that wait for their time, or for that of their next attempt; null without a queue to scan.</summary>
+    /// <summary>The jobs that wait for their time, or for that of their next attempt.</summary>
     [Id(2)]
-    public long? Later { get; init; }
+    public long Later { get; init; }
 
     [Id(3)]
     public long Running { get; init; }

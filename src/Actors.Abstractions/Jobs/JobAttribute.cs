@@ -13,6 +13,6 @@ public sealed class JobAttribute(string name) : Attribute
     /// <summary>The name, as in <c>/v1/jobs/{name}</c>.</summary>
     public string Name { get; } = name;
 
-    /// <summary>The name of the jobs of an input, which is also that of their saga definition.</summary>
+    /// <summary>The name of the jobs of an input.</summary>
     internal static string NameOf(Type input) => input.GetCustomAttribute<JobAttribute>()?.Name ?? WireNames.Of(input);
 }

@@ -8,20 +8,16 @@ namespace Actors.Jobs;
 public sealed class JobBuilder<TInput>
     where TInput : class
 {
-    /// <summary>Leaves most of a pool of database connections, which usually has 100, to the application's requests.</summary>
-    private const int DefaultConcurrency = 20;
+    private const int PermitsMax = 1_000;
 
-    private readonly SagaStepBuilder<TInput> _run = new(SagaPlanStep.Create(JobPlan.RunStep, SagaStepClass.Compensatable));
-    private SagaStepBuilder<TInput>? _hold;
-    private int? _holdPermits;
-    private bool _declaresConcurrency;
-    private TimeSpan _retention = JobPlan.Retention;
-
-    // A job is known to run at least once, so an operator can retry it for as long as its receipt lasts.
     internal JobBuilder()
-        => _run.WithoutUndo().Timeout(SagaRules.DurationMax).ConcurrencyMax(DefaultConcurrency).KeyLifetime(JobPlan.KeyLifetime);
+    {
+    }
 
-    internal JobLimits Limits => new(_run.Limits.ConcurrencyMax!.Value, _declaresConcurrency, _run.Limits.RateLimit, _holdPermits);
+    internal JobSettings Settings { get; private set; } = new();
+
+    /// <summary>Returns the name of a job's lock; null without a Hold.</summary>
+    internal Func<SagaContext<TInput>, string>? HoldKey { get; private set; }
 
     /// <summary>
     /// Lets at most a number of jobs with the same key run at once, in the whole cluster. The others wait in order, which uses no attempt
@@ -33,10 +29,11 @@ public sealed class JobBuilder<TInput>
     public JobBuilder<TInput> Hold(Func<SagaContext<TInput>, string> key, int permits = 1)
     {
         ArgumentNullException.ThrowIfNull(key);
-        if (_hold is not null) throw new InvalidOperationException("It calls Hold twice. Use one key.");
-        _hold = new SagaStepBuilder<TInput>(SagaPlanStep.Create(JobPlan.HoldStep, SagaStepClass.Hold));
-        _hold.Take(job => RequireValid(key(job)), permits == 1 ? null : permits, timeout: null);
-        _holdPermits = permits;
+        if (HoldKey is not null) throw new InvalidOperationException("It calls Hold twice. Use one key.");
+        if (permits is < 1 or > PermitsMax) throw new InvalidOperationException($"It has {permits} permits. Use 1 to {PermitsMax}.");
+
+        HoldKey = key;
+        Settings = Settings with { HoldPermits = permits };
         return this;
     }
 
@@ -45,8 +42,8 @@ public sealed class JobBuilder<TInput>
     /// <exception cref="InvalidOperationException">The number is out of range.</exception>
     public JobBuilder<TInput> ConcurrencyMax(int jobs)
     {
-        _run.ConcurrencyMax(jobs);
-        _declaresConcurrency = true;
+        if (StepLimits.ValidateConcurrency(jobs) is { } fault) throw new InvalidOperationException($"It {fault}");
+        Settings = Settings with { DeclaredConcurrency = jobs };
         return this;
     }
 
@@ -55,7 +52,8 @@ public sealed class JobBuilder<TInput>
     /// <exception cref="InvalidOperationException">The name or the number is invalid, or the job already has a limit.</exception>
     public JobBuilder<TInput> RateLimit(string name, int perSecond)
     {
-        _run.RateLimit(name, perSecond);
+        if (StepLimits.ValidateRate(name, perSecond, Settings.RateLimit) is { } fault) throw new InvalidOperationException($"It {fault}");
+        Settings = Settings with { RateLimit = new StepRateLimit(name, perSecond) };
         return this;
     }
 
@@ -66,7 +64,7 @@ public sealed class JobBuilder<TInput>
     /// </remarks>
     public JobBuilder<TInput> Timeout(TimeSpan timeout)
     {
-        _run.Timeout(timeout);
+        Settings = Settings with { Timeout = timeout };
         return this;
     }
 
@@ -77,7 +75,8 @@ public sealed class JobBuilder<TInput>
     {
         var first = delay ?? TimeSpan.FromSeconds(1);
         var longest = DefaultRetries.Outage.DelayMax;
-        _run.Retry(new SagaRetry { Attempts = attempts, Delay = first, DelayMax = first > longest ? first : longest });
+        var retry = new SagaRetry { Attempts = attempts, Delay = first, DelayMax = first > longest ? first : longest };
+        Settings = Settings with { Retry = retry };
         return this;
     }
 
@@ -88,9 +87,10 @@ public sealed class JobBuilder<TInput>
     {
         ArgumentNullException.ThrowIfNull(delays);
         ImmutableArray<TimeSpan> list = [.. delays.Take(SagaRules.AttemptsMax)];
-        if (JobPlan.ValidateDelays(list) is { } fault) throw new InvalidOperationException(fault);
+        if (JobRules.ValidateDelays(list) is { } fault) throw new InvalidOperationException(fault);
 
-        _run.Retry(new SagaRetry { Attempts = list.Length + 1, Delay = list.Min(), DelayMax = list.Max(), Delays = list });
+        var retry = new SagaRetry { Attempts = list.Length + 1, Delay = list.Min(), DelayMax = list.Max(), Delays = list };
+        Settings = Settings with { Retry = retry };
         return this;
     }
 
@@ -102,60 +102,13 @@ public sealed class JobBuilder<TInput>
     /// <exception cref="InvalidOperationException">The time is out of range.</exception>
     public JobBuilder<TInput> Retention(TimeSpan retention)
     {
-        if (retention < JobPlan.RetentionMin || retention > TimeSpan.FromDays(SagaRules.RetentionDaysMax))
+        if (retention < JobRules.RetentionMin || retention > TimeSpan.FromDays(SagaRules.RetentionDaysMax))
         {
             throw new InvalidOperationException(
                 $"It has a retention of {retention}. Use 1 to 3,650 days: only a job that is kept recognizes a repeat of its enqueue.");
         }
 
-        _retention = retention;
+        Settings = Settings with { Retention = retention };
         return this;
     }
-
-    internal SagaBlueprint ToBlueprint<TJob>()
-        where TJob : IJob<TInput>
-    {
-        _run.Do<TJob>(RunAsync);
-        var name = new SagaAttribute(JobAttribute.NameOf(typeof(TInput)));
-        var blueprint = new SagaBlueprint<TInput>(name, deadline: null, computedDeadline: null, _hold is null ? [_run] : [_run, _hold]);
-        blueprint.BecomeJob(_retention);
-        return blueprint;
-    }
-
-    private static string RequireValid(string key)
-        => Names.Validate("key in the job's Hold", key) is { } wrong ? throw new InvalidOperationException(wrong.Detail) : key;
-
-    private static async Task RunAsync<TJob>(TJob job, SagaContext<TInput> saga, CancellationToken cancellationToken)
-        where TJob : IJob<TInput>
-    {
-        var context = new JobContext
-        {
-            Id = ScopedKeys.KeyOf(saga.Id),
-            IdempotencyKey = JobKeys.Of(saga.Invocation.IdempotencyKey, saga.Data.EditedInput),
-            Attempt = saga.Data.Attempt,
-            DueAt = saga.DueAt,
-            Context = saga.Context,
-            Invocation = saga.Invocation,
-            OnProgress = saga.Data.OnProgress,
-        };
-        try
-        {
-            await job.RunAsync(saga.Input, context, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception exception) when (exception is not JobPostponedException)
-        {
-            context.ThrowIfPostponed();
-            throw;
-        }
-
-        // A catch-all of the job must not turn its request into a success.
-        context.ThrowIfPostponed();
-    }
 }
-
-/// <summary>The limits of a job class.</summary>
-/// <param name="ConcurrencyMax">How many of its jobs a silo runs at once.</param>
-/// <param name="DeclaresConcurrency">Whether the class has set that number itself.</param>
-/// <param name="RateLimit">Its rate limit, or null.</param>
-/// <param name="HoldPermits">How many jobs with one key run at once; null without a Hold.</param>
-internal sealed record JobLimits(int ConcurrencyMax, bool DeclaresConcurrency, StepRateLimit? RateLimit, int? HoldPermits);

@@ -62,7 +62,7 @@ public sealed class JobContext
     [DoesNotReturn]
     public void TryAgainIn(TimeSpan delay)
     {
-        if (delay < TimeSpan.Zero || delay > JobPlan.DelayMax)
+        if (delay < TimeSpan.Zero || delay > JobRules.DelayMax)
         {
             throw new ArgumentOutOfRangeException(nameof(delay), $"The delay of TryAgainIn is {delay}. Use 0 s to 30 days.");
         }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Actors.Sagas;
 
 namespace Actors.Jobs;
 
@@ -31,7 +30,7 @@ public sealed record JobDescription
     [Id(3)]
     public required string Input { get; init; }
 
-    /// <inheritdoc cref="SagaDescription.InputStart"/>
+    /// <summary>In a list, the beginning of the input, with its secrets hidden; otherwise null.</summary>
     [Id(30)]
     internal string? InputStart { get; init; }
 
@@ -89,45 +88,35 @@ public sealed record JobDescription
     /// <summary>Whether the job has succeeded or was cancelled. A job that has failed can still be retried.</summary>
     public bool IsFinal => Status is JobStatus.Succeeded or JobStatus.Cancelled;
 
-    /// <summary>The version of the job's saga, which an action can name as its condition.</summary>
+    /// <summary>
+    /// Rises when the job fails for good, ends, gets another run, or an operator acts. An action can name it as its condition.
+    /// </summary>
     [Id(14)]
     internal long Version { get; init; }
 
-    /// <summary>The id of the job's saga. That of a tenant's key also names the tenant.</summary>
+    /// <summary>The key of the job's row. That of a tenant's key also names the tenant.</summary>
     [Id(42)]
     internal string StoredId { get; init; } = "";
 
-    /// <inheritdoc cref="SagaDescription.Cancellation"/>
+    /// <summary>The request to cancel the job; null if there was none.</summary>
     [Id(43)]
-    internal SagaHistoryEntry? Cancellation { get; init; }
+    internal JobCancellation? Cancellation { get; init; }
 
-    /// <summary>Returns null if the saga is no job.</summary>
-    internal static JobDescription? Of(SagaDescription saga) => saga.JobStatus is not { } status ? null : new JobDescription
-    {
-        Name = saga.Definition,
-        Id = Tenants.Current is null ? saga.Id : ScopedKeys.KeyOf(saga.Id),
-        StoredId = saga.Id,
-        Key = saga.JobKey is null ? null : ScopedKeys.KeyOf(saga.Id),
-        NextRunAt = saga.JobKey?.NextRunAt,
-        Status = status,
-        Input = saga.Input,
-        InputStart = saga.InputStart,
-        Context = saga.Context ?? ActorsContext.Empty,
-        Tags = saga.Tags,
-        EnqueuedAt = saga.JobKey?.EnqueuedAt ?? saga.StartedAt,
-        DueAt = saga.RunEarlyAt ?? saga.DueAt ?? saga.StartedAt,
-        Cancellation = saga.Cancellation,
-        UpdatedAt = saga.UpdatedAt,
-        Attempts = saga.Attempts,
-        NextAttemptAt = saga.NextAttemptAt,
-        Error = saga.Error is { } error ? new JobError(error.Code, error.Detail) : null,
-        Progress = saga.Progress,
-        FailedAttempts = saga.FailedAttempts ?? [],
-        StackTrace = saga.StackTrace,
-        IsPurged = saga.IsPurged,
-        Version = saga.Version,
-    };
+    /// <summary>Rises with each change that observers see.</summary>
+    [Id(44)]
+    internal long Revision { get; init; }
+
+    /// <summary>The time that the job was enqueued for, even if an operator has run it earlier; null if that was at once.</summary>
+    [Id(45)]
+    internal DateTimeOffset? PlannedAt { get; init; }
 }
+
+/// <summary>A request to cancel a job.</summary>
+/// <param name="At">When it was stored, by the database's clock.</param>
+/// <param name="Reason">Why, or null.</param>
+/// <param name="By">The caller's name, or null.</param>
+[GenerateSerializer, Immutable, Alias("Actors.Jobs.JobCancellation")]
+internal sealed record JobCancellation([property: Id(0)] DateTimeOffset At, [property: Id(1)] string? Reason, [property: Id(2)] string? By);
 
 /// <summary>The status of a job.</summary>
 public enum JobStatus

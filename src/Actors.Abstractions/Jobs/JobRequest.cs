@@ -20,10 +20,10 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
 
     private static readonly ConcurrentDictionary<Type, (string Job, string Type)> NamesOfInputs = new();
 
-    /// <inheritdoc cref="StartSaga.IsTyped"/>
+    /// <inheritdoc cref="EnqueueJob.IsTyped"/>
     internal bool IsTyped { get; init; }
 
-    /// <inheritdoc cref="StartSaga.InputType"/>
+    /// <inheritdoc cref="EnqueueJob.InputType"/>
     internal string? InputType { get; init; }
 
     /// <summary>What happens to the run that waits under the key; null if <see cref="Id"/> is no key.</summary>
@@ -79,14 +79,23 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
     }
 
     /// <param name="nonce">Random bits that are the same in all attempts of one call.</param>
-    internal StartSaga ToStart(long nonce)
-        => new() { Input = Input, Tags = Tags, DueAt = DueAt, IsJob = true, IsTyped = IsTyped, InputType = InputType, Nonce = nonce };
+    internal EnqueueJob ToCommand(long nonce) => new()
+    {
+        Name = Name,
+        Id = Id,
+        Input = Input,
+        Tags = Tags,
+        DueAt = DueAt,
+        IsTyped = IsTyped,
+        InputType = InputType,
+        Nonce = nonce,
+    };
 
     /// <param name="nonce">Random bits that are the same in all attempts of one call.</param>
     /// <param name="requestId">The same in all attempts of one call.</param>
     /// <param name="retention">For how long the caller can repeat the call.</param>
-    internal EnqueueByKey ToKeyed(long nonce, string requestId, TimeSpan retention)
-        => new(ToStart(nonce), KeyRule is Jobs.KeyRule.Replace, requestId, retention);
+    internal EnqueueJob ToKeyed(long nonce, string requestId, TimeSpan retention)
+        => ToCommand(nonce) with { Key = new KeyRequest(KeyRule is Jobs.KeyRule.Replace, requestId, retention) };
 
     private static KeyRule? RuleOf(JobOptions options) => options switch
     {

@@ -30,8 +30,14 @@ internal static class GrainTypes
     /// <summary>Lists the pauses of classes of jobs.</summary>
     internal const string JobPauseIndex = "job-pause-index";
 
-    /// <summary>Tells how long the jobs of a class are kept.</summary>
-    internal const string JobRetention = "job-retention";
+    /// <summary>Takes the commands for all jobs. The kind of a job's record is that of a saga, such as <c>saga/letter</c>.</summary>
+    internal const string Job = "job";
+
+    /// <summary>Lists and counts jobs.</summary>
+    internal const string JobIndex = "job-index";
+
+    /// <summary>Lists what the filter of a purge selects.</summary>
+    internal const string PurgeIndex = "purge-index";
 
     /// <summary>A lock.</summary>
     public const string Lock = "lock";

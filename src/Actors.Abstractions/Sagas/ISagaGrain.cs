@@ -73,23 +73,9 @@ public sealed record StartSaga
     [Id(3)]
     internal bool IsEvent { get; init; }
 
-    /// <summary>When the work is due: the time of a job, or of a schedule's occurrence. The saga does nothing before. Null: now.</summary>
+    /// <summary>The time of the schedule's occurrence that the saga is started for, or null.</summary>
     [Id(4)]
     internal DateTimeOffset? DueAt { get; init; }
-
-    /// <summary>Whether the caller enqueues a job, so that a saga with its name must not be started.</summary>
-    [Id(5)]
-    internal bool IsJob { get; init; }
-
-    /// <summary>
-    /// Whether the job's name and input were made from a .NET type. Its secrets are then marked, so it can be stored without its class.
-    /// </summary>
-    [Id(6)]
-    internal bool IsTyped { get; init; }
-
-    /// <summary>The name of that type, with its assembly; null if it is not known.</summary>
-    [Id(7)]
-    internal string? InputType { get; init; }
 }
 
 /// <summary>A signal for the step of a saga that waits for it, or will.</summary>

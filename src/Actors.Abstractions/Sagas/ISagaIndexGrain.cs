@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -95,22 +94,6 @@ public sealed record ListSagas
     [Id(12)]
     public DateTimeOffset? StartedBefore { get; init; }
 
-    /// <summary>Whether to find only jobs, or only other sagas; null for both.</summary>
-    [Id(70)]
-    internal bool? IsJob { get; init; }
-
-    /// <summary>The status that the jobs must have besides <see cref="Statuses"/>; null for no condition.</summary>
-    [Id(71)]
-    internal JobStatus? JobStatus { get; init; }
-
-    /// <summary>Only jobs in the queue whose time has come, or only those whose time has not; null for no condition.</summary>
-    [Id(72)]
-    internal bool? IsDue { get; init; }
-
-    /// <summary>The time by which <see cref="IsDue"/> is decided. Null: <see cref="AsOf"/>, or else now.</summary>
-    [Id(73)]
-    internal DateTimeOffset? DueBy { get; init; }
-
     /// <summary>Only sagas that are known to have met the conditions at this time too; null for no condition.</summary>
     [Id(74)]
     internal DateTimeOffset? AsOf { get; init; }
@@ -154,9 +137,4 @@ public enum SagaOrder
 
 /// <summary>The number of sagas that have the same status.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Sagas.SagaCount")]
-public sealed record SagaCount([property: Id(0)] SagaStatus Status, [property: Id(1)] long Count)
-{
-    /// <summary>In a count of jobs, their status.</summary>
-    [Id(70)]
-    internal JobStatus? JobStatus { get; init; }
-}
+public sealed record SagaCount([property: Id(0)] SagaStatus Status, [property: Id(1)] long Count);

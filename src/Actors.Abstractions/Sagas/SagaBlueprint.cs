@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Contracts;
-using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -71,7 +70,7 @@ public abstract class SagaBlueprint
         catch (JsonException exception)
         {
             ReportUpgrade(exception);
-            var detail = Explain($"input of the {Plan.Noun} '{Plan.Definition}'", json, exception);
+            var detail = Explain($"input of the saga '{Plan.Definition}'", json, exception);
             return ("", new Refusal(ActorsErrorCode.InvalidRequest, detail));
         }
     }
@@ -119,10 +118,6 @@ public abstract class SagaBlueprint
 
     /// <summary>Gives the steps their default attempts. A silo calls this before it uses the blueprint.</summary>
     internal void CompleteRetries(bool shortensOutages) => Plan = DefaultRetries.Complete(Plan, shortensOutages);
-
-    /// <summary>Makes it the blueprint of a job. Its builder calls this.</summary>
-    internal void BecomeJob(TimeSpan retention)
-        => (Faults, Plan) = (JobPlan.Validate(Plan), JobPlan.Of(Plan) with { Retention = retention });
 
     /// <summary>Returns a refusal if no step waits for the signal, or null.</summary>
     internal Refusal? ValidateSignal(string signal)

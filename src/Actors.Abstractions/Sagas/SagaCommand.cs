@@ -48,9 +48,6 @@ public readonly record struct SagaCommand(string Kind, string Key, string Name, 
     /// <summary>The service or the grain interface whose method is called.</summary>
     internal Type? Callee { get; init; }
 
-    /// <summary>Whether the method is that of a job.</summary>
-    internal bool IsJob { get; init; }
-
     /// <summary>The attempt in which the method is called.</summary>
     internal StepInvocation? Invocation { get; init; }
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Actors.Contracts;
-using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -161,15 +160,6 @@ public sealed record SagaContext(string Id, string Input, ImmutableDictionary<st
     internal ActorsContext Context { get => field ?? ActorsContext.Current; init; }
 
     internal DateTimeOffset DueAt { get; init; }
-
-    /// <summary>The number of the attempt. Only the method of a job can read it, because it differs between attempts.</summary>
-    internal int Attempt { get; init; } = 1;
-
-    /// <summary>Gets the progress that a job reports during this attempt; null for other sagas.</summary>
-    internal Action<JobProgress>? OnProgress { get; init; }
-
-    /// <summary>For a job whose input an operator has changed, the hash of its current input. Otherwise null.</summary>
-    internal string? EditedInput { get; init; }
 
     /// <summary>The item that the command is for; null outside of a loop.</summary>
     internal LoopItem? Item { get; init; }

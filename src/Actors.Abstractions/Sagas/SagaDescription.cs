@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Actors.Jobs;
 
 namespace Actors.Sagas;
 
@@ -141,49 +140,13 @@ public sealed record SagaDescription
     [Id(70)]
     public ActorsContext? Context { get; init; }
 
-    /// <summary>The time of the occurrence or the job that the saga was started for; null if it was due at its start.</summary>
+    /// <summary>The time of the occurrence that the saga was started for; null if it was due at its start.</summary>
     [Id(71)]
     public DateTimeOffset? DueAt { get; init; }
-
-    /// <summary>If the saga is a job, its status as a job; otherwise null.</summary>
-    [Id(72)]
-    internal JobStatus? JobStatus { get; init; }
-
-    /// <summary>What a job has last reported; null if it has not.</summary>
-    [Id(73)]
-    internal JobProgress? Progress { get; init; }
-
-    /// <summary>For a job, a number that rises with each change that its observers see; otherwise null.</summary>
-    [Id(74)]
-    internal long? JobRevision { get; init; }
-
-    /// <summary>The last failed attempts of a job; null if it has none, and in a list.</summary>
-    [Id(80)]
-    internal ImmutableArray<JobAttempt>? FailedAttempts { get; init; }
-
-    /// <summary>The stack trace of a job's last failed attempt; null if it has none, and in a list.</summary>
-    [Id(81)]
-    internal string? StackTrace { get; init; }
-
-    /// <summary>In a list of jobs, the beginning of the input, with its secrets hidden; otherwise null.</summary>
-    [Id(90)]
-    internal string? InputStart { get; init; }
-
-    /// <summary>The runs of a job with a key; null for all others.</summary>
-    [Id(100)]
-    internal KeyDescription? JobKey { get; init; }
 
     /// <summary>The steps whose results are responses of services; null if the silo lacks the saga's definition.</summary>
     [Id(110)]
     internal ImmutableArray<string>? Responses { get; init; }
-
-    /// <summary>When an operator has run a job before its time; null if none has.</summary>
-    [Id(120)]
-    internal DateTimeOffset? RunEarlyAt { get; init; }
-
-    /// <summary>The request to cancel a job; null if there was none, and for other sagas.</summary>
-    [Id(121)]
-    internal SagaHistoryEntry? Cancellation { get; init; }
 
     /// <summary>The locks that the saga holds or waits for.</summary>
     [Id(52)]

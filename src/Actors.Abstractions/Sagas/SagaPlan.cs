@@ -54,11 +54,6 @@ public sealed record SagaPlan
         }
     }
 
-    internal PlanRules Rules => PlanRules.Of(Hash);
-
-    /// <summary>What messages call the sagas of this plan.</summary>
-    internal string Noun => Rules.Noun;
-
     /// <summary>Whether the saga has children, locks, computed times, waits for several signals, failures or events of its own.</summary>
     internal bool Composes => HasComputedDeadline || Steps.Any(step => step.Composes);
 

@@ -62,7 +62,7 @@ public sealed record SagaRetry
     [Id(5)]
     internal bool DeclaresAttempts { get; init; }
 
-    /// <summary>For a job: the exact delay after each failed attempt, instead of delays that grow. Otherwise null.</summary>
+    /// <summary>The exact delay after each failed attempt; null for delays that grow.</summary>
     [Id(6)]
     internal ImmutableArray<TimeSpan>? Delays { get; init; }
 

@@ -147,7 +147,7 @@ internal static class SagaRules
         }
     }
 
-    private static IEnumerable<string> Validate(SagaRetry retry)
+    internal static IEnumerable<string> Validate(SagaRetry retry)
     {
         if (retry.Attempts is < 1 or > AttemptsMax) yield return $"{retry.Attempts} attempts. Use 1 to 10,000.";
         if (retry.Delay < DelayMin || retry.Delay > DelayMax) yield return $"a delay of {retry.Delay}. Use 1 ms to 30 days.";

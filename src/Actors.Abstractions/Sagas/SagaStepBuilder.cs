@@ -259,7 +259,7 @@ public sealed class SagaStepBuilder<TInput>
     public SagaStepBuilder<TInput> ConcurrencyMax(int calls) => With(Limits.WithConcurrency(_plan.Name, calls));
 
     /// <summary>Limits the attempts of this step and its undo, over the whole cluster. Waiting uses no attempt and no timeout.</summary>
-    /// <param name="name">The limit's name. All steps and jobs that use it share the limit, and must give the same number.</param>
+    /// <param name="name">The limit's name. All that use this name share the limit, and must give the same number.</param>
     /// <param name="perSecond">The most calls in any second. 1 to 10,000.</param>
     /// <exception cref="InvalidOperationException">The name or the number is invalid, or the step already has a limit.</exception>
     public SagaStepBuilder<TInput> RateLimit(string name, int perSecond) => With(Limits.WithRate(_plan.Name, name, perSecond));

@@ -62,6 +62,9 @@ public sealed partial class GrainCalls(IGrainFactory grains, IOptions<ActorsClie
     /// <summary>Limits the new work of this process.</summary>
     internal Admission Admission { get; init; } = new(options.Value, TimeProvider.System);
 
+    /// <summary>The <see cref="Clocks.Real"/> clock.</summary>
+    internal TimeProvider RealTime { get; set; } = TimeProvider.System;
+
     internal TimeSpan AttemptTimeout => _options.AttemptTimeout;
 
     internal TimeSpan SessionTtl => _options.SessionTtl;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
+using Actors.Attempts;
 using Actors.Calls;
+using Actors.Records;
 using Actors.Sagas;
 
 namespace Actors.Jobs;
@@ -11,12 +12,16 @@ public sealed class JobClient
     /// <summary>For how long a repeat of an enqueue under a key is recognized.</summary>
     private static readonly TimeSpan RequestRetention = TimeSpan.FromDays(1);
 
-    private readonly SagaClient _sagas;
+    private readonly JobCalls _calls;
     private readonly TimeProvider _time;
 
-    internal JobClient(SagaClient sagas, TimeProvider time) => (_sagas, _time) = (sagas, time);
+    internal JobClient(GrainCalls calls, TimeProvider time) => (_calls, _time) = (new JobCalls(calls, time), time);
 
-    internal JobPauseClient Pauses => field ??= new JobPauseClient(_sagas.Calls);
+    internal JobCalls Calls => _calls;
+
+    internal JobPauseClient Pauses => field ??= new JobPauseClient(_calls.Calls);
+
+    private IJobIndexGrain Index => _calls.Calls.Grain<IJobIndexGrain>(GrainTypes.JobIndex, "0");
 
     /// <summary>Enqueues the job of an input. Returns when that is durable. To commit it with your rows, use <c>db.Enqueue</c>.</summary>
     /// <remarks>A repeat of an id throws if the first job was cancelled, or has another input, context or <c>At</c>.</remarks>
@@ -40,12 +45,12 @@ public sealed class JobClient
         if (request.KeyRule is null)
         {
             var enqueued = await EnqueueAsync(request, options?.At, cancellationToken).ConfigureAwait(false);
-            return new JobHandle(enqueued.Handle.Saga) { IsCreated = enqueued.Created };
+            return new JobHandle(_calls, request.Name, request.Id) { IsCreated = enqueued.IsCreated };
         }
 
         // The handle stays with this tenant's job, in whichever context it is used.
         var reply = await EnqueueByKeyAsync(request, RequestIds.New(), cancellationToken).ConfigureAwait(false);
-        return new JobHandle(_sagas.Get(request.Name, reply.Job?.Id ?? request.Id)) { Id = request.Id, IsCreated = reply.IsCreated };
+        return new JobHandle(_calls, request.Name, reply.Job?.StoredId ?? request.Id) { Id = request.Id, IsCreated = reply.IsCreated };
     }
 
     /// <summary>Returns a handle for a job. It does not call the service, and the job need not exist.</summary>
@@ -62,7 +67,7 @@ public sealed class JobClient
     public JobHandle Get(string name, string id)
     {
         if ((Names.ValidateType("job name", name) ?? Names.Validate("job id", id)) is { } wrong) throw new ActorsException(wrong);
-        return new JobHandle(_sagas.Get(name, id));
+        return new JobHandle(_calls, name, id);
     }
 
     /// <summary>Returns one page of jobs, without their inputs. Only a page without a cursor is the last one.</summary>
@@ -74,8 +79,8 @@ public sealed class JobClient
     /// <exception cref="ActorsException">The request is invalid, or the call failed.</exception>
     public async Task<Page<JobDescription>> ListAsync(ListJobs request, CancellationToken cancellationToken = default)
     {
-        var page = await _sagas.ListAsync(Read(request), cancellationToken).ConfigureAwait(false);
-        return new Page<JobDescription>([.. page.Items.Select(saga => JobDescription.Of(saga) ?? throw NotUpgraded())], page.NextCursor);
+        Validate(request);
+        return await _calls.Calls.ListAsync(attempt => Index.ListAsync(request, attempt), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Counts the jobs that match. The request's order, cursor and limit are ignored.</summary>
@@ -88,8 +93,9 @@ public sealed class JobClient
     public async Task<ImmutableSortedDictionary<JobStatus, long>> CountByStatusAsync(
         ListJobs request, CancellationToken cancellationToken = default)
     {
-        var counts = await _sagas.CountByStatusAsync(Read(request), cancellationToken).ConfigureAwait(false);
-        return counts.ToImmutableSortedDictionary(count => count.JobStatus ?? throw NotUpgraded(), count => count.Count);
+        Validate(request);
+        var counts = await _calls.Calls.ListAsync(attempt => Index.CountAsync(request, attempt), cancellationToken).ConfigureAwait(false);
+        return counts.Items.ToImmutableSortedDictionary(count => count.Status, count => count.Count);
     }
 
     /// <summary>
@@ -119,50 +125,36 @@ public sealed class JobClient
     /// <param name="request">The job.</param>
     /// <param name="at">The time that the caller has named, or null. A delay gives another time in each repeat.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    internal async Task<(JobHandle Handle, JobDescription Job, bool Created)> EnqueueAsync(
-        JobRequest request, DateTimeOffset? at, CancellationToken cancellationToken)
+    internal async Task<JobReply> EnqueueAsync(JobRequest request, DateTimeOffset? at, CancellationToken cancellationToken)
     {
-        var start = request.ToStart(NewNonce());
-        var handle = Get(request.Name, request.Id);
-        var done = await handle.Saga.SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken)
-            .ConfigureAwait(false);
-        var job = handle.Describe(done.Saga);
+        var reply = await _calls.EnqueueAsync(request.ToCommand(AttemptKeys.NewNonce()), cancellationToken).ConfigureAwait(false);
+        if (reply.IsCreated || FindDifference(reply.Job!, at, reply.HasOtherContext) is not { } difference) return reply;
 
-        // A repeat has the time of the first call, also if an operator has run the job earlier.
-        var first = job with { DueAt = done.Saga.DueAt ?? job.DueAt };
-        var difference = done.Created ? null : FindDifference(first, at, done.HasOtherContext is true);
-        if (difference is null) return (handle, job, done.Created);
         var detail = $"A job with this id {difference}, so nothing was enqueued. Use a new id, or a key.";
         throw new ActorsException(new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
     }
 
-    internal Task<KeyedJobReply> EnqueueByKeyAsync(JobRequest request, string requestId, CancellationToken cancellationToken)
-    {
-        var keyed = request.ToKeyed(NewNonce(), requestId, RequestRetention);
-        return _sagas.Get(request.Name, request.Id).EnqueueByKeyAsync(keyed, cancellationToken);
-    }
+    internal Task<JobReply> EnqueueByKeyAsync(JobRequest request, string requestId, CancellationToken cancellationToken)
+        => _calls.EnqueueAsync(request.ToKeyed(AttemptKeys.NewNonce(), requestId, RequestRetention), cancellationToken);
 
-    private static long NewNonce() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
-
-    private static ListSagas Read(ListJobs request)
+    private static void Validate(ListJobs request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return request.Validate() is { } wrong ? throw new ActorsException(wrong) : request.ToSagas();
+        if (request.Validate() is { } wrong) throw new ActorsException(wrong);
     }
-
-    /// <summary>A silo without jobs ignores the conditions about them, and answers with sagas.</summary>
-    private static ActorsException NotUpgraded() => new(
-        new Refusal(ActorsErrorCode.Unavailable, "A silo of a release without jobs has answered. Finish the upgrade, and try again."));
 
     /// <summary>Returns why the job with the same id and input will not do what this caller asks for, or null.</summary>
     private static string? FindDifference(JobDescription first, DateTimeOffset? at, bool hasOtherContext)
     {
         if (first.Status == JobStatus.Cancelled) return "was cancelled";
         if (hasOtherContext) return "was enqueued in another context";
-        if (at is null || at == first.DueAt) return null;
+
+        // A repeat has the time of the first call, also if an operator has run the job earlier.
+        var dueAt = first.PlannedAt ?? first.DueAt;
+        if (at is null || at == dueAt) return null;
 
         // A time that had passed has meant the moment of the first call.
-        var wasDueAtOnce = at <= first.EnqueuedAt && first.DueAt <= first.EnqueuedAt;
-        return wasDueAtOnce ? null : $"is due at {SagaTime.Format(first.DueAt)}";
+        var wasDueAtOnce = at <= first.EnqueuedAt && dueAt <= first.EnqueuedAt;
+        return wasDueAtOnce ? null : $"is due at {SagaTime.Format(dueAt)}";
     }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Records;
 using Actors.Sagas;
@@ -8,10 +7,13 @@ namespace Actors.Jobs;
 /// <summary>Describes, observes, cancels and retries one job. Get it from <see cref="JobClient"/>.</summary>
 public sealed class JobHandle
 {
-    internal JobHandle(SagaHandle saga) => (Saga, Id) = (saga, saga.Id);
+    private readonly JobCalls _calls;
+    private readonly string _storedId;
+
+    internal JobHandle(JobCalls calls, string name, string id) => (_calls, Name, Id, _storedId) = (calls, name, id, id);
 
     /// <summary>The job's name.</summary>
-    public string Name => Saga.Definition;
+    public string Name { get; }
 
     /// <summary>The job's id.</summary>
     public string Id { get; internal init; }
@@ -22,14 +24,15 @@ public sealed class JobHandle
     /// </summary>
     public bool IsCreated { get; internal init; }
 
-    internal SagaHandle Saga { get; }
-
     /// <summary>Returns the job.</summary>
     /// <exception cref="ActorsException">
     /// <see cref="ActorsErrorCode.NotFound"/>: it does not exist. A job from <c>db.Enqueue</c> exists shortly after its commit.
     /// </exception>
-    public Task<JobDescription> DescribeAsync(CancellationToken cancellationToken = default)
-        => AsJobAsync(Saga.DescribeJobAsync(cancellationToken));
+    public async Task<JobDescription> DescribeAsync(CancellationToken cancellationToken = default)
+    {
+        var reply = await _calls.FindAsync(Name, _storedId, cancellationToken).ConfigureAwait(false);
+        return reply.Refusal is { } refusal ? throw new ActorsException(refusal) : reply.Job!;
+    }
 
     /// <summary>Waits until the job has succeeded, has failed or was cancelled. It also waits for a job that does not exist yet.</summary>
     /// <remarks>With a key, it waits until no further run follows.</remarks>
@@ -50,7 +53,11 @@ public sealed class JobHandle
             await Task.WhenAny(stop, search).ConfigureAwait(false);
 
             // A search that has failed decides nothing. If its fault lasts, the observer throws it.
-            if (search is { IsCompletedSuccessfully: true, Result: { } deadlock }) throw new ActorsException(deadlock);
+            if (search is { IsCompletedSuccessfully: true, Result: { Code: ActorsErrorCode.Deadlock } deadlock })
+            {
+                throw new ActorsException(deadlock);
+            }
+
             return await stop.ConfigureAwait(false);
         }
         finally
@@ -66,7 +73,7 @@ public sealed class JobHandle
     /// </summary>
     /// <exception cref="ActorsException">The job is not registered or was purged, or the service does not respond.</exception>
     public IAsyncEnumerable<JobDescription> ObserveAsync(CancellationToken cancellationToken = default)
-        => ObserveUntilAsync(Saga.Calls.Stopping, cancellationToken);
+        => ObserveUntilAsync(_calls.Calls.Stopping, cancellationToken);
 
     /// <summary>
     /// Cancels the job. If its method runs, the token is signalled, and the job is cancelled when the method throws. If the method still
@@ -76,42 +83,38 @@ public sealed class JobHandle
     /// The job has succeeded (<see cref="ActorsErrorCode.SagaNotCancellable"/>), or does not exist.
     /// </exception>
     public Task<JobDescription> CancelAsync(string? reason = null, CancellationToken cancellationToken = default)
-        => ActAsync(saga => saga.CancelAsync(reason, cancellationToken), cancellationToken);
+        => ActAsync(new JobAction(JobVerb.Cancel, RequestIds.New(), reason), cancellationToken);
 
     /// <summary>
     /// Runs a job that has failed, or waits for its time or next attempt, as soon as its limits allow. It gets all its attempts again.
     /// </summary>
     /// <exception cref="ActorsException"><see cref="ActorsErrorCode.SagaActionConflict"/>: the job runs, or has ended.</exception>
     public Task<JobDescription> RetryAsync(string? reason = null, CancellationToken cancellationToken = default)
-        => ActAsync(saga => saga.RetryAsync(reason, cancellationToken), cancellationToken);
+        => ActAsync(new JobAction(JobVerb.Retry, RequestIds.New(), reason), cancellationToken);
 
-    internal JobDescription Describe(SagaDescription saga) => JobDescription.Of(saga) ?? throw new ActorsException(
-        new Refusal(ActorsErrorCode.NotFound, $"'{Name}/{Id}' is a saga, and no job."));
-
-    /// <summary>Reads the job first, so that a saga with its name and id is left alone.</summary>
-    internal async Task<JobDescription> ActAsync(Func<SagaHandle, Task<SagaDescription>> action, CancellationToken cancellationToken)
+    /// <summary>Finds the job first, so that all attempts of the action name the same row.</summary>
+    internal async Task<JobDescription> ActAsync(JobAction action, CancellationToken cancellationToken)
     {
         var job = await DescribeAsync(cancellationToken).ConfigureAwait(false);
-        return await AsJobAsync(action(Saga.WithId(job.StoredId))).ConfigureAwait(false);
+        return await ActAsync(job, action, cancellationToken).ConfigureAwait(false);
     }
 
-    internal Observer<SagaDescription> Observe(long? seenVersion) => Saga.ObserveJob(seenVersion);
-
-    private async IAsyncEnumerable<JobDescription> ObserveUntilAsync(
-        CancellationToken stopping, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Acts on a job that was read or listed.</summary>
+    internal async Task<JobDescription> ActAsync(JobDescription job, JobAction action, CancellationToken cancellationToken)
     {
-        var sagas = Observer<SagaDescription>.ReadAllAsync(() => Observe(seenVersion: null), stopping, cancellationToken)
-            .OfType<SagaDescription>()
-            .GetAsyncEnumerator(cancellationToken);
-        await using (sagas.ConfigureAwait(false))
-        {
-            while (await InWordsOfJobsAsync(sagas.MoveNextAsync().AsTask()).ConfigureAwait(false)) yield return Describe(sagas.Current);
-        }
+        var command = new ActOnJob { Name = job.Name, Id = job.StoredId, Action = action };
+        return (await _calls.WriteAsync(command, cancellationToken).ConfigureAwait(false)).Job!;
     }
+
+    internal Observer<JobDescription> Observe(long? seenVersion)
+        => _calls.Observers.Join(new ObservedJob(_calls, Name, _storedId), seenVersion);
+
+    private IAsyncEnumerable<JobDescription> ObserveUntilAsync(CancellationToken stopping, CancellationToken cancellationToken)
+        => Observer<JobDescription>.ReadAllAsync(() => Observe(seenVersion: null), stopping, cancellationToken).OfType<JobDescription>();
 
     private async Task<JobDescription> ObserveStopAsync(CancellationToken cancellationToken)
     {
-        if (Saga.Calls.Shutdown is not { } shutdown) return await FirstAsync(HasStopped, CancellationToken.None).ConfigureAwait(false);
+        if (_calls.Calls.Shutdown is not { } shutdown) return await FirstAsync(HasStopped, CancellationToken.None).ConfigureAwait(false);
 
         // A job that waits is repeated after the signal without using an attempt. An earlier exception would cost it one.
         if (UnsavedWork.IsInJob) return await FirstAsync(HasStopped, shutdown.Signalled).ConfigureAwait(false);
@@ -132,35 +135,23 @@ public sealed class JobHandle
         static bool HasStopped(JobDescription job) => job.IsFinal || job is { Status: JobStatus.Failed, NextRunAt: null };
     }
 
-    /// <summary>Returns null if the job ends without a deadlock.</summary>
+    /// <summary>Returns the deadlock of the calling grain; null if the grain's request ends without one.</summary>
     private async Task<Refusal?> FindDeadlockAsync(CancellationToken cancellationToken)
     {
         // Only an observer waits for a job that does not exist yet.
         var job = await ObserveAsync(cancellationToken).FirstAsync(cancellationToken).ConfigureAwait(false);
-        return (await Saga.WithId(job.StoredId).AwaitEndOrDeadlockAsync(cancellationToken).ConfigureAwait(false)).Deadlock;
-    }
-
-    private async Task<JobDescription> AsJobAsync(Task<SagaDescription> call)
-        => Describe(await InWordsOfJobsAsync(call).ConfigureAwait(false));
-
-    internal async Task<T> InWordsOfJobsAsync<T>(Task<T> call)
-    {
-        try
+        var command = new AwaitDeadlock { Name = Name, Id = job.StoredId };
+        while (BlockingRequest.BlockedGrain is { } grain)
         {
-            return await call.ConfigureAwait(false);
-        }
-        catch (ActorsException refused) when (Reword(refused.Code) is { } detail)
-        {
-            throw new ActorsException(refused.Refusal with { Detail = detail });
-        }
-    }
+            WaitingGrain.Enter(grain);
+            var reply = await _calls.Calls.ReadAsync(PollAsync, cancellationToken, ObserveRecord.Wait).ConfigureAwait(false);
 
-    private string? Reword(ActorsErrorCode code) => code switch
-    {
-        ActorsErrorCode.NotFound => $"The job '{Name}/{Id}' does not exist. A job from db.Enqueue arrives shortly after its commit, "
-            + "so cancel it with db.CancelJob.",
-        ActorsErrorCode.UnknownSagaDefinition => $"Unknown job '{Name}'. Check its name, or register its class with AddJob.",
-        ActorsErrorCode.Purged => $"The job '{Name}/{Id}' has ended, and was purged.",
-        _ => null,
-    };
+            // If the request has ended meanwhile, this wait was in the background, and something else has kept the grain busy.
+            if (reply.Refusal is not null) return BlockingRequest.BlockedGrain is null ? null : reply.Refusal;
+        }
+
+        return null;
+
+        Task<JobReply> PollAsync(CancellationToken attempt) => _calls.GrainOf(command.Id).PollAsync(command, attempt);
+    }
 }

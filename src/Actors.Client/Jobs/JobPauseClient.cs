@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Calls;
 using Actors.Records;
-using Actors.Sagas;
 
 namespace Actors.Jobs;
 
@@ -24,24 +23,17 @@ internal sealed class JobPauseClient(GrainCalls calls)
         async Task<Page<JobPause>> ReadAsync(CancellationToken attempt) => new(await index.ListAsync(attempt).ConfigureAwait(false));
     }
 
-    private static Refusal? Validate(string? reason)
-    {
-        if (reason is not { Length: > SagaRules.ReasonLengthMax }) return null;
-        var detail = $"The reason has {reason.Length} characters. Use at most {SagaRules.ReasonLengthMax}.";
-        return new Refusal(ActorsErrorCode.InvalidRequest, detail);
-    }
-
     private async Task ChangeAsync(
         string name, string? reason, Func<IJobPauseGrain, CancellationToken, Task<Refusal?>> change, CancellationToken cancellationToken)
     {
         AllTenants.Require("The pause of jobs");
-        if ((Names.ValidateType("job name", name) ?? Validate(reason)) is { } wrong) throw new ActorsException(wrong);
+        if ((Names.ValidateType("job name", name) ?? JobRules.ValidateReason(reason)) is { } wrong) throw new ActorsException(wrong);
 
         var grain = calls.Grain<IJobPauseGrain>(GrainTypes.JobClass, name);
         var refusal = await calls.InvokeAsync(attempt => change(grain, attempt), repeatable: true, cancellationToken).ConfigureAwait(false);
         if (refusal is not null) throw new ActorsException(refusal);
 
         // Also a call that has changed nothing waits, because the change may have been made a moment ago.
-        await Task.Delay(JobPause.SpreadTime, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(JobPause.SpreadTime, calls.RealTime, cancellationToken).ConfigureAwait(false);
     }
 }

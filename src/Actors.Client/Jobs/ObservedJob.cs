@@ -1,57 +1,41 @@
 using Actors.Records;
-using Actors.Sagas;
 
 namespace Actors.Jobs;
 
-/// <summary>The calls that observe one job. Until the job exists, it is unknown whether its id is an id or a tenant's key.</summary>
-/// <param name="job">The job, as its caller has named it.</param>
-internal sealed class ObservedJob(SagaHandle job) : IObservedRecord<SagaDescription>
+/// <summary>The calls that observe one job.</summary>
+/// <param name="calls">Reaches the job.</param>
+/// <param name="name">The job's name.</param>
+/// <param name="id">Its id or key, as the caller has named it.</param>
+internal sealed class ObservedJob(JobCalls calls, string name, string id) : IObservedRecord<JobDescription>
 {
-    private readonly ObservedSaga _named = new(job.Calls, job.Definition, job.Id);
-    private ObservedSaga? _found;
+    /// <summary>Until the job exists, it is unknown whether the caller means an id or a tenant's key.</summary>
+    private string? _storedId;
 
-    public string Name => _named.Name;
+    public string Name => $"{name}/{id}";
 
-    public async Task<Observation<SagaDescription>?> WaitAsync(long seenVersion, CancellationToken cancellationToken)
+    public async Task<Observation<JobDescription>?> WaitAsync(long seenVersion, CancellationToken cancellationToken)
     {
-        if (_found is not null) return await _found.WaitAsync(seenVersion, cancellationToken).ConfigureAwait(false);
-
-        await AwaitCreationAsync(cancellationToken).ConfigureAwait(false);
-        return await ReadAsync(cancellationToken).ConfigureAwait(false);
+        var command = new ObserveJob { Name = name, Id = _storedId ?? id, Seen = seenVersion };
+        var reply = await calls.GrainOf(id).PollAsync(command, cancellationToken).ConfigureAwait(false);
+        return reply is { Job: null, Refusal: null } ? null : Accept(reply);
     }
 
-    public async Task<Observation<SagaDescription>> ReadAsync(CancellationToken cancellationToken)
+    public async Task<Observation<JobDescription>> ReadAsync(CancellationToken cancellationToken)
+        => Accept(await calls.FindAsync(name, _storedId ?? id, cancellationToken).ConfigureAwait(false));
+
+    public Refusal? RefuseAbsence()
+        => new(ActorsErrorCode.NotFound, $"The job '{Name}' no longer exists. Its retention has ended, or it was lost in a restore.");
+
+    public ActorsException ExceptionOf(Refusal refusal) => new(refusal);
+
+    private Observation<JobDescription> Accept(JobReply reply)
     {
-        if (_found is not null) return await _found.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (reply.Refusal is { Code: ActorsErrorCode.NotFound }) return Observation<JobDescription>.Absent;
+        if (reply.Refusal is { } refusal) throw ExceptionOf(refusal);
 
-        var observation = _named.Accept(await job.FindJobAsync(cancellationToken).ConfigureAwait(false));
-        if (observation.Value is { } saga) _found = At(saga.Id);
-        return observation;
-    }
-
-    public Refusal? RefuseAbsence() => _named.RefuseAbsence();
-
-    public ActorsException ExceptionOf(Refusal refusal) => _named.ExceptionOf(refusal);
-
-    private ObservedSaga At(string id) => new(job.Calls, job.Definition, id);
-
-    /// <summary>Returns when the job may exist, or after one wait of an observer.</summary>
-    private async Task AwaitCreationAsync(CancellationToken cancellationToken)
-    {
-        if (Tenants.Current is not { } tenant || ScopedKeys.IsScoped(job.Id))
-        {
-            await _named.WaitAsync(seenVersion: 0, cancellationToken).ConfigureAwait(false);
-            return;
-        }
-
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var byKey = At(ScopedKeys.IdOf(job.Id, tenant)).WaitAsync(seenVersion: 0, over.Token);
-        var byId = _named.WaitAsync(seenVersion: 0, over.Token);
-        await Task.WhenAny(byKey, byId).ConfigureAwait(false);
-
-        // The id is refused at once while another tenant has it. The read that follows decides whether that matters.
-        if (!byId.IsCompletedSuccessfully) await byKey.ConfigureAwait(false);
-        await over.CancelAsync().ConfigureAwait(false);
-        await ((Task)Task.WhenAll(byKey, byId)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var job = reply.Job!;
+        if (job.IsPurged) throw ExceptionOf(new Refusal(ActorsErrorCode.Purged, $"The job '{Name}' has ended, and was purged."));
+        _storedId = job.StoredId;
+        return new Observation<JobDescription>(job, job.Revision, job.IsFinal);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ObservedSaga(GrainCalls calls, string definition, string i
     {
         SagaReply.Done { Saga.IsPurged: true }
             => throw ExceptionOf(new Refusal(ActorsErrorCode.Purged, $"The saga '{Name}' has ended, and was purged. It will not change.")),
-        SagaReply.Done done => new(done.Saga, done.Saga.JobRevision ?? done.Saga.Version, done.Saga.IsFinal),
+        SagaReply.Done done => new(done.Saga, done.Saga.Version, done.Saga.IsFinal),
         SagaReply.Refused { Refusal.Code: ActorsErrorCode.NotFound } => Observation<SagaDescription>.Absent,
         SagaReply.Refused refused => throw ExceptionOf(refused.Refusal),
         _ => throw new InvalidOperationException($"Unknown reply {reply.GetType().Name}. Update the client."),

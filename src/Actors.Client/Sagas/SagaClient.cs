@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Actors.Calls;
 using Actors.Contracts;
+using Actors.Erasure;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -107,6 +108,11 @@ public sealed class SagaClient
     /// <summary>Counts the sagas that match, for each of the requested statuses. The request's cursor and limit are ignored.</summary>
     public async Task<ImmutableArray<SagaCount>> CountByStatusAsync(ListSagas request, CancellationToken cancellationToken = default)
         => (await _calls.ListAsync(attempt => Index.CountAsync(request, attempt), cancellationToken).ConfigureAwait(false)).Items;
+
+    /// <inheritdoc cref="IPurgeIndexGrain.ListAsync"/>
+    internal Task<Page<SagaDescription>> ListForPurgeAsync(ListSagas filter, CancellationToken cancellationToken)
+        => _calls.ListAsync(
+            attempt => _calls.Grain<IPurgeIndexGrain>(GrainTypes.PurgeIndex, "0").ListAsync(filter, attempt), cancellationToken);
 
     /// <inheritdoc cref="ISagaIndexGrain.ReadClockAsync"/>
     internal Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken)

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Calls;
 using Actors.Contracts;
-using Actors.Jobs;
 using Actors.Records;
 
 namespace Actors.Sagas;
@@ -194,40 +193,12 @@ public sealed class SagaHandle
 
     internal Observer<SagaDescription> Observe(long? seenVersion) => _observers.Join(new ObservedSaga(_calls, Definition, Id), seenVersion);
 
-    internal Observer<SagaDescription> ObserveJob(long? seenVersion) => _observers.Join(new ObservedJob(this), seenVersion);
-
-    /// <inheritdoc cref="IKeyedJobGrain.FindAsync"/>
-    internal Task<SagaReply> FindJobAsync(CancellationToken cancellationToken)
-        => _calls.ReadAsync(attempt => _calls.Grain<IKeyedJobGrain>(SagaKeys.Kind(Definition), Id).FindAsync(attempt), cancellationToken);
-
-    /// <summary>Describes the job that <see cref="FindJobAsync"/> finds.</summary>
-    internal async Task<SagaDescription> DescribeJobAsync(CancellationToken cancellationToken)
-        => Accept(await FindJobAsync(cancellationToken).ConfigureAwait(false)).Saga;
-
-    /// <summary>Returns the handle of another saga with the same definition.</summary>
-    internal SagaHandle WithId(string id) => new(_calls, _time, _observers, Definition, id);
-
     /// <summary>
     /// Sends what gives the saga new work. An operator's action is not held back like this, because it may end an overload.
     /// </summary>
     internal Task<SagaReply.Done> SubmitAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)
         => _calls.Admission.RunAsync(new CallTarget(Definition, Id), () => InvokeAsync(call, cancellationToken), cancellationToken);
-
-    /// <summary>Enqueues under the key that is this handle's id. It is held back like any other new work.</summary>
-    internal async Task<KeyedJobReply> EnqueueByKeyAsync(EnqueueByKey request, CancellationToken cancellationToken)
-    {
-        var reply = await _calls.Admission.RunAsync(new CallTarget(Definition, Id), CallAsync, cancellationToken).ConfigureAwait(false);
-        return reply.Refusal is { } refusal ? throw new ActorsException(refusal) : reply;
-
-        async Task<KeyedJobReply> CallAsync()
-        {
-            HandlerName.EnterAsCaller();
-            var grain = _calls.Grain<IKeyedJobGrain>(SagaKeys.Kind(Definition), Id);
-            return await _calls.InvokeAsync(attempt => grain.EnqueueAsync(request, attempt), repeatable: true, cancellationToken)
-                .ConfigureAwait(false);
-        }
-    }
 
     internal async Task<SagaReply.Done> InvokeAsync(
         Func<ISagaGrain, CancellationToken, Task<SagaReply>> call, CancellationToken cancellationToken)

@@ -123,7 +123,7 @@ internal sealed class DbContextOutbox : IDisposable
     {
         var client = _services.GetService<ActorsClient>() ?? throw new ActorsSetupException(
             $"The outbox of {ContextType.Name} needs ActorsClient. Call builder.AddActorsServer() or builder.AddActorsClient().");
-        var sender = new MessageSender(_services.GetRequiredService<GrainCalls>(), client.Sagas, _time);
+        var sender = new MessageSender(_services.GetRequiredService<GrainCalls>(), client.Sagas, client.Jobs, _time);
         var courier = new OutboxCourier(sender, _cipher, _services.GetService<IStorePause>(), Instruments, _time, _logger);
         courier.FailureStored += () => FailureStored?.Invoke();
         _cipher.RequireValidKeys();

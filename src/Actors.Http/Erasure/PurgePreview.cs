@@ -42,7 +42,7 @@ internal sealed class PurgePreview(SagaClient sagas, DateTimeOffset asOf)
         do
         {
             var request = filter with { Limit = PageSize, Cursor = cursor, IsSummary = true };
-            var page = await sagas.ListAsync(request, cancellationToken).ConfigureAwait(false);
+            var page = await sagas.ListForPurgeAsync(request, cancellationToken).ConfigureAwait(false);
             foreach (var saga in page.Items.Where(counts)) Add(saga, await ends.HadEndedAsync(saga).ConfigureAwait(false));
             cursor = page.NextCursor;
         }

@@ -1,6 +1,5 @@
 using Actors.Feed;
 using Actors.Jobs;
-using Actors.Sagas;
 
 namespace Microsoft.AspNetCore.Http;
 
@@ -25,6 +24,6 @@ public static class ActorsJobResultExtensions
     {
         ArgumentNullException.ThrowIfNull(job);
         ArgumentNullException.ThrowIfNull(selector);
-        return new LiveResult<SagaDescription, TValue>($"saga/{job.Name}/{job.Id}", job.Observe, saga => selector(job.Describe(saga)));
+        return new LiveResult<JobDescription, TValue>($"saga/{job.Name}/{job.Id}", job.Observe, selector);
     }
 }

@@ -44,7 +44,7 @@ internal static class BulkJobEndpoints
         }
 
         var request = filter.Request with { Status = status.Value ?? JobStatus.Failed, Limit = page.Limit, Cursor = page.Cursor };
-        var retry = ActionOf(SagaVerb.Retry, body.Value?.Reason, key);
+        var retry = ActionOf(JobVerb.Retry, body.Value?.Reason, key);
         var done = await ActAsync(actors.Jobs, request, retry, http.RequestAborted).ConfigureAwait(false);
         return TypedResults.Ok(new RetriedJobsBody(done.Changed.Count, done.Skipped, done.NextCursor));
     }
@@ -71,19 +71,20 @@ internal static class BulkJobEndpoints
         }
 
         var request = filter.Request with { Status = status.Value, Limit = page.Limit, Cursor = page.Cursor };
-        var cancel = ActionOf(SagaVerb.Cancel, body.Value?.Reason, key);
+        var cancel = ActionOf(JobVerb.Cancel, body.Value?.Reason, key);
         var done = await ActAsync(actors.Jobs, request, cancel, http.RequestAborted).ConfigureAwait(false);
         var cancelled = done.Changed.Count(after => after == JobStatus.Cancelled);
         return TypedResults.Ok(new CancelledJobsBody(cancelled, done.Changed.Count - cancelled, done.Skipped, done.NextCursor));
     }
 
-    private static ActOnSaga ActionOf(SagaVerb verb, string? reason, IdempotencyKey key)
-        => new() { Verb = verb, Reason = reason, RequestId = key.Value ?? Guid.NewGuid().ToString("N") };
+    private static JobAction ActionOf(JobVerb verb, string? reason, IdempotencyKey key)
+        => new(verb, key.Value ?? Guid.NewGuid().ToString("N"), reason);
 
-    private static async Task<Outcome> ActAsync(JobClient jobs, ListJobs request, ActOnSaga action, CancellationToken cancellationToken)
+    private static async Task<Outcome> ActAsync(JobClient jobs, ListJobs request, JobAction action, CancellationToken cancellationToken)
     {
         var found = await jobs.ListAsync(request, cancellationToken).ConfigureAwait(false);
-        var rules = new BulkRules(action.Verb, NamesRestored: request.Code == SagaErrorCodes.Restored, NamesRefused: false);
+        var verb = action.Verb == JobVerb.Retry ? SagaVerb.Retry : SagaVerb.Cancel;
+        var rules = new BulkRules(verb, NamesRestored: request.Code == SagaErrorCodes.Restored, NamesRefused: false);
         ConcurrentQueue<JobStatus> changed = [];
         List<SkippedJobBody> skipped = [];
         foreach (var batch in found.Items.Chunk(ActionsAtOnce))
@@ -98,12 +99,12 @@ internal static class BulkJobEndpoints
         {
             var skip = rules.Check(job.Error?.Code, isInDoubt: false, waitsAfterRefusal: false);
             if (skip is not null) return new SkippedJobBody(job.Name, job.Id, Explain(skip.Value));
-            if (action.Verb == SagaVerb.Cancel && job.NextRunAt is not null) return new SkippedJobBody(job.Name, job.Id, HasNextRun);
+            if (action.Verb == JobVerb.Cancel && job.NextRunAt is not null) return new SkippedJobBody(job.Name, job.Id, HasNextRun);
             try
             {
                 var listed = action with { IfVersion = job.Version };
                 var handle = jobs.Get(job.Name, job.StoredId);
-                changed.Enqueue(handle.Describe(await handle.Saga.ActAsync(listed, cancellationToken).ConfigureAwait(false)).Status);
+                changed.Enqueue((await handle.ActAsync(job, listed, cancellationToken).ConfigureAwait(false)).Status);
                 return null;
             }
             catch (ActorsException refused) when (IsAboutOneJob(refused.Code))

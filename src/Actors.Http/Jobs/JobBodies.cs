@@ -34,8 +34,8 @@ internal static class JobBodies
         job.NextRunAt,
         job.Cancellation is { } cancellation ? Of(cancellation, mayRead) : null);
 
-    private static JobCancellationBody Of(SagaHistoryEntry cancellation, bool mayRead)
-        => mayRead ? new(cancellation.At, cancellation.Detail, cancellation.By) : new(cancellation.At, Reason: null, By: null);
+    private static JobCancellationBody Of(JobCancellation cancellation, bool mayRead)
+        => mayRead ? new(cancellation.At, cancellation.Reason, cancellation.By) : new(cancellation.At, Reason: null, By: null);
 
     private static JobAttemptBody Of(JobAttempt attempt, bool mayRead)
         => new(attempt.Number, attempt.At, attempt.Code, mayRead ? attempt.Detail : Hidden);

@@ -46,9 +46,9 @@ internal static class JobEndpoints
         var (request, refusal) = JobRequest.Read(name, body.Value.Input.GetRawText(), options, time.GetUtcNow());
         if (refusal is not null) throw new RefusedException(refusal);
 
-        var (_, job, isCreated) = await actors.Jobs.EnqueueAsync(request, options.At, http.RequestAborted).ConfigureAwait(false);
-        if (isCreated) http.Response.Headers.Location = JsonReplies.PathOf(http.Request);
-        return Answer(http, job, isCreated ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        var reply = await actors.Jobs.EnqueueAsync(request, options.At, http.RequestAborted).ConfigureAwait(false);
+        if (reply.IsCreated) http.Response.Headers.Location = JsonReplies.PathOf(http.Request);
+        return Answer(http, reply.Job!, reply.IsCreated ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     private static async Task<Versioned<JobBody>> DescribeAsync(HttpContext http, ActorsClient actors, string name, string id)
@@ -58,8 +58,8 @@ internal static class JobEndpoints
     {
         var handle = actors.Jobs.Get(name, id);
         var mayRead = Caller.Can(http, Verb.Read);
-        var stream = new RecordStream<SagaDescription>(http, "job", saga => Of(handle.Describe(saga), mayRead));
-        return handle.InWordsOfJobsAsync(stream.OpenAsync(handle.Observe(last.ToVersion())));
+        var stream = new RecordStream<JobDescription>(http, "job", job => Of(job, mayRead));
+        return stream.OpenAsync(handle.Observe(last.ToVersion()));
     }
 
     private static async Task<Versioned<JobBody>> ActAsync(
@@ -75,8 +75,8 @@ internal static class JobEndpoints
     {
         var known = verb switch
         {
-            "retry" => SagaVerb.Retry,
-            "cancel" => SagaVerb.Cancel,
+            "retry" => JobVerb.Retry,
+            "cancel" => JobVerb.Cancel,
             _ => throw new RefusedException(new(ActorsErrorCode.NotFound, $"Unknown job action '{verb}'. Use 'retry' or 'cancel'.")),
         };
         var input = body.Value?.Input?.GetRawText();
@@ -87,15 +87,12 @@ internal static class JobEndpoints
         }
 
         var handle = actors.Jobs.Get(name, id);
-        var action = new ActOnSaga
+        var action = new JobAction(known, key.Value ?? Guid.NewGuid().ToString("N"), body.Value?.Reason)
         {
-            Verb = known,
-            Reason = body.Value?.Reason,
             Input = input,
-            RequestId = key.Value ?? Guid.NewGuid().ToString("N"),
             IfVersion = match.Tags is null ? null : await match.Tags.ForWriteAsync(ReadVersionAsync).ConfigureAwait(false),
         };
-        var job = await handle.ActAsync(saga => saga.ActAsync(action, cancellationToken), cancellationToken).ConfigureAwait(false);
+        var job = await handle.ActAsync(action, cancellationToken).ConfigureAwait(false);
         return Answer(http, job, StatusCodes.Status202Accepted);
 
         async Task<long?> ReadVersionAsync() => (await handle.DescribeAsync(cancellationToken).ConfigureAwait(false)).Version;

@@ -27,7 +27,7 @@ internal static class JobKeyEndpoints
         if (refusal is not null) throw new RefusedException(refusal);
 
         var reply = await actors.Jobs.EnqueueByKeyAsync(request, key.Value ?? RequestIds.New(), http.RequestAborted).ConfigureAwait(false);
-        var job = reply.Job is null ? null : Of(JobDescription.Of(reply.Job)!, Caller.Can(http, Verb.Read));
+        var job = reply.Job is null ? null : Of(reply.Job, Caller.Can(http, Verb.Read));
         return TypedResults.Ok(new EnqueuedRunBody(reply.IsCreated, job));
     }
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Actors.Jobs;
 using Actors.Requests;
 
 namespace Actors.Sagas;
@@ -38,8 +37,7 @@ internal static class SagaBodies
         saga.ChildTag,
         saga.Locks.IsEmpty ? null : [.. saga.Locks.Select(Of)],
         saga.AwaitedSignals,
-        saga.Context is { Count: > 0 } context ? context : null,
-        saga.JobStatus);
+        saga.Context is { Count: > 0 } context ? context : null);
 
     private static SagaLockBody Of(SagaLock claim) => new(claim.Step, Held: claim.FencingToken is not null, claim.Name, claim.FencingToken);
 
@@ -196,7 +194,6 @@ internal static class SagaBodies
     /// <param name="Locks">The locks that it holds or waits for.</param>
     /// <param name="AwaitedSignals">The signals of a step that waits for the first of several.</param>
     /// <param name="Context">The context of the request that started it, such as its tenant. Needs the right to read it.</param>
-    /// <param name="JobStatus">If it is the saga of a job, that job's status.</param>
     internal sealed record SagaBody(
         string Definition,
         string Id,
@@ -228,8 +225,7 @@ internal static class SagaBodies
         string? ChildTag = null,
         IReadOnlyList<SagaLockBody>? Locks = null,
         IReadOnlyList<string>? AwaitedSignals = null,
-        IReadOnlyDictionary<string, string>? Context = null,
-        JobStatus? JobStatus = null);
+        IReadOnlyDictionary<string, string>? Context = null);
 
     /// <summary>The step that has started a saga as its child.</summary>
     /// <param name="Definition">The parent's definition.</param>

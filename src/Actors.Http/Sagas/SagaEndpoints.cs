@@ -153,7 +153,7 @@ internal static class SagaEndpoints
     {
         var known = Read(verb);
         if (filter.Request.RefuseEmptyPrefix() is { } empty) throw new RefusedException(empty);
-        var request = filter.WithoutJobs with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
+        var request = filter.Request with { Limit = page.Limit, Cursor = page.Cursor, IsSummary = true };
         if (request is { Statuses: [], IsRetrying: false })
         {
             request = known switch
@@ -218,7 +218,7 @@ internal static class SagaEndpoints
         Page page,
         CancellationToken cancellationToken)
     {
-        var request = filter.WithoutJobs with
+        var request = filter.Request with
         {
             Limit = page.Limit,
             Cursor = page.Cursor,
@@ -232,7 +232,7 @@ internal static class SagaEndpoints
     private static async Task<Ok<SagaCountBody>> CountAsync(ActorsClient actors, SagaFilter filter, CancellationToken cancellationToken)
     {
         var asOf = filter.Request.AsOf ?? await actors.Sagas.ReadClockAsync(cancellationToken).ConfigureAwait(false);
-        var counts = await actors.Sagas.CountByStatusAsync(filter.WithoutJobs, cancellationToken).ConfigureAwait(false);
+        var counts = await actors.Sagas.CountByStatusAsync(filter.Request, cancellationToken).ConfigureAwait(false);
         var byStatus = counts.ToDictionary(one => WireNames.Of(one.Status), one => one.Count);
         return TypedResults.Ok(new SagaCountBody(byStatus.Values.Sum(), byStatus, AsOf.Write(asOf)));
     }

@@ -40,9 +40,6 @@ internal sealed record SagaFilter(ListSagas Request) : IRequestParameter<SagaFil
         AsOf.Parameter,
     ];
 
-    /// <summary>The request for a list or a count, which has jobs only if it names their definition. A purge includes jobs.</summary>
-    internal ListSagas WithoutJobs => Request.Definition is null ? Request with { IsJob = false } : Request;
-
     internal static string? Text(HttpRequest request, string name) => request.Query[name] switch
     {
         [] => null,

@@ -1,5 +1,4 @@
 using Actors.Entities;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -10,15 +9,15 @@ namespace Actors.Erasure;
 /// <summary>Decides what stays of a purged record. It builds new states, so that a member that is added later is not copied.</summary>
 internal static class ClearingMachine
 {
-    /// <summary>The tag of purged sagas.</summary>
+    /// <summary>The tag of purged sagas and jobs.</summary>
     internal const string PurgedTag = "$purged";
 
     // No input has this hash, so that every build refuses a repeated start.
-    private const string PurgedInput = "purged";
+    internal const string PurgedInput = "purged";
 
-    internal static Refusal RefusePurged(SagaState saga) => new(
+    internal static Refusal RefusePurged(string noun) => new(
         ActorsErrorCode.Purged,
-        $"A {saga.Noun} with this id has run, and was purged. It does not start again. Use a new id for a new {saga.Noun}.");
+        $"A {noun} with this id has run, and was purged. It does not start again. Use a new id for a new {noun}.");
 
     internal static bool IsPurged(SagaState? saga) => saga?.InputHash == PurgedInput;
 
@@ -60,7 +59,6 @@ internal static class ClearingMachine
             Direction = saga.Direction,
             Cursor = saga.Cursor,
             HasChildren = saga.HasChildren,
-            Job = saga.Job is null ? null : new JobState { Revision = image.VersionAfter() },
             CallSince = saga.UpdatedAt,
             StartedAt = saga.StartedAt,
             UpdatedAt = saga.UpdatedAt,

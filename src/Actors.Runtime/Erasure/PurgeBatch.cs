@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
@@ -7,7 +8,13 @@ namespace Actors.Erasure;
 
 /// <summary>Removes the contents of some records from the whole store. README.md has the steps, and why they can be repeated.</summary>
 internal sealed partial class PurgeBatch(
-    StoreRecords rows, StoreListings listings, StoreAdministration store, IGrainFactory grains, TimeProvider time, ILogger logger)
+    StoreRecords rows,
+    StoreListings listings,
+    StoreAdministration store,
+    IGrainFactory grains,
+    JobRouter jobs,
+    TimeProvider time,
+    ILogger logger)
 {
     internal const int SizeMax = 500;
 
@@ -25,7 +32,7 @@ internal sealed partial class PurgeBatch(
         foreach (var keys in targets.Select(target => RecordKey.Create(target.Kind, target.Key)).Chunk(CallsMax))
         {
             await Task.WhenAll(keys.Select(key => UndecryptableEntities.EmptyAsync(rows, key, request, cancellationToken)));
-            var calls = keys.Select(key => grains.GetRecordGrain<IClearedGrain>(key.Kind, key.Key).ClearAsync(request, cancellationToken));
+            var calls = keys.Select(key => ClearAsync(key, request, cancellationToken));
             foreach (var (key, clearing) in keys.Zip(await Task.WhenAll(calls))) clearings.Add(key, clearing);
         }
 
@@ -59,6 +66,11 @@ internal sealed partial class PurgeBatch(
 
     private static RecordFaultException SlotsMove()
         => new(ActorsErrorCode.Overloaded, "Slots are moving between databases. The purge continues when their plan has ended.");
+
+    private async Task<Clearing> ClearAsync(RecordKey key, ClearRecord request, CancellationToken cancellationToken)
+        => await jobs.IncludesAsync(key, cancellationToken)
+            ? await jobs.ClearAsync(key, request)
+            : await grains.GetRecordGrain<IClearedGrain>(key.Kind, key.Key).ClearAsync(request, cancellationToken);
 
     private async Task<string> FindRestAsync(CancellationToken cancellationToken)
         => await store.Growth.FindRestAsync(cancellationToken) ?? throw SlotsMove();

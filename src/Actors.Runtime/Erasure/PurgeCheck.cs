@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Entities;
 using Actors.Jobs;
 using Actors.Records;
@@ -15,10 +16,12 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
     {
         if (PurgeRules.Validate(request) is not null || request.Target is not { } target || IsEntity(target)) return request;
 
-        // The grain of a row that cannot be decrypted does not start.
+        // A row that cannot be decrypted cannot be described.
         if (await FindRowAsync(target, cancellationToken) is { State.Length: 0 }) return request;
-        var reply = await grains.GetRecordGrain<IKeyedJobGrain>(target.Kind, target.Key).FindAsync(cancellationToken);
-        return reply is SagaReply.Done found ? request with { Target = target with { Key = found.Saga.Id } } : request;
+
+        var find = new FindJob { Name = JobRules.NameOf(target.Kind), Id = target.Key };
+        var reply = await grains.GetJobs().ExecuteAsync(find, cancellationToken);
+        return reply.Job is { } job ? request with { Target = target with { Key = job.StoredId } } : request;
     }
 
     internal async Task<Refusal?> ValidateAsync(PurgeRequest request, CancellationToken cancellationToken)
@@ -41,6 +44,16 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
     private static bool IsEntity(PurgeTarget target) => target.Kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal);
 
     private static bool IsOfOtherTenant(string tag) => Tenants.IsForeign(Tenants.OfTag(tag), Tenants.Current);
+
+    private static Refusal? Validate(JobState job)
+    {
+        if (JobState.Type.IsForeign(job, Tenants.Current)) return Tenants.OtherTenant;
+        if (job.IsFinal) return null;
+
+        var detail = $"The job is {WireNames.Of(job.Status)}, and needs its data until it has ended. Nothing was changed. "
+            + "Wait for its end, or cancel it.";
+        return new Refusal(ActorsErrorCode.SagaNotEnded, detail).With("sagaStatus", WireNames.Of(JobFacets.SharedStatusOf(job)));
+    }
 
     private async Task<StoredRecord?> FindRowAsync(PurgeTarget target, CancellationToken cancellationToken)
     {
@@ -86,6 +99,7 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
                 "The saga is encrypted with a key that this silo does not have. Nothing was purged. Add it to Actors:Storage:SecretKeys.");
         }
 
+        if (WorkRows.IsJob(row)) return Validate(JobState.Type.Read(row));
         if (SagaState.Type.IsForeign(SagaState.Type.Read(row), Tenants.Current)) return Tenants.OtherTenant;
         if (SagaFacets.IsFinal(row.Status)) return null;
 

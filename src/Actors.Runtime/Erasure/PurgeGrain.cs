@@ -196,7 +196,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
 
     private async Task<Page<SagaDescription>> ListAsync(ListSagas filter)
     {
-        var index = GrainFactory.GetRecordGrain<ISagaIndexGrain>(GrainTypes.SagaIndex, "0");
+        var index = GrainFactory.GetGrain<IPurgeIndexGrain>("0");
         var page = await index.ListAsync(filter with { Limit = PurgeBatch.SizeMax, IsSummary = true }, SiloEnding);
         return page.Refusal is { } refusal ? throw new ActorsException(refusal) : page;
     }

@@ -1,10 +1,13 @@
+using Actors.Attempts;
 using Actors.Cluster;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Security;
 using Actors.Storage;
+using Actors.Upgrades;
 
 namespace Actors.Erasure;
 
@@ -22,7 +25,7 @@ internal sealed class TaggedWork(
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    private RecordQuery Sagas => SagaSearch.Everything with { Tag = SagaFacets.TagOfUser(scope.Tag) };
+    private RecordQuery Sagas => WorkRows.Everything with { Tag = WorkRows.TagOfUser(scope.Tag) };
 
     private RecordQuery Schedules => new() { Kind = GrainTypes.Schedule, Tag = scope.Tag, EmptiesUndecryptable = true };
 
@@ -48,10 +51,11 @@ internal sealed class TaggedWork(
             .Where(row => !(scope.LeavesShared && entities.IsShared(row.Key.Kind)))
             .Select(TargetOf);
 
-    /// <summary>Cancels the sagas, and waits a while for those that are about to end.</summary>
+    /// <summary>Cancels the sagas and the jobs, and waits a while for those that are about to end.</summary>
     internal async Task StopAsync(ActOnSaga cancel, CancellationToken cancellationToken)
     {
         await CancelAllAsync(cancel, cancellationToken);
+        await CancelJobsAsync(new JobAction(JobVerb.Cancel, cancel.RequestId, cancel.Reason), cancellationToken);
         var deadline = time.GetUtcNow() + WaitMax;
         while (time.GetUtcNow() < deadline && await IsBusyAsync(deadline, cancellationToken))
         {
@@ -69,12 +73,12 @@ internal sealed class TaggedWork(
             ActorsErrorCode.Unavailable, "A silo has not said which methods it runs. It may be unreachable.");
     }
 
-    internal Task<long> CountSagasAsync(CancellationToken cancellationToken) => CountAsync(Sagas, SagaState.Type, cancellationToken);
+    internal Task<long> CountSagasAsync(CancellationToken cancellationToken) => CountAsync(Sagas, ReachesWork, cancellationToken);
 
     /// <summary>Counts all that has the tag, in the order in which one kind starts work in the next.</summary>
     internal async Task<long> CountAsync(CancellationToken cancellationToken)
     {
-        var schedules = await CountAsync(Schedules, ScheduleState.Type, cancellationToken);
+        var schedules = await CountAsync(Schedules, row => Reaches(ScheduleState.Type, row), cancellationToken);
         var sagas = await CountSagasAsync(cancellationToken);
         return schedules + sagas + await ListEntities(after: null, cancellationToken).LongCountAsync(cancellationToken);
     }
@@ -100,14 +104,32 @@ internal sealed class TaggedWork(
         }
     }
 
+    private async Task CancelJobsAsync(JobAction cancel, CancellationToken cancellationToken)
+    {
+        var commands = ListUnfinishedJobs(cancellationToken)
+            .Select(row => new ActOnJob { Name = JobRules.NameOf(row.Key.Kind), Id = row.Key.Key, Action = cancel });
+        await foreach (var batch in commands.Chunk(CallsMax).WithCancellation(cancellationToken))
+        {
+            await Task.WhenAll(batch.Select(command => grains.GetJobs().ExecuteAsync(command, cancellationToken)));
+        }
+    }
+
     private async Task<bool> IsBusyAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
         => await ListUnfinished(cancellationToken).AnyAsync(found => IsAboutToEnd(found.Saga, deadline), cancellationToken)
+            || await ListUnfinishedJobs(cancellationToken).AnyAsync(row => JobState.Type.Read(row).Claim is not null, cancellationToken)
             || (await FindCallingAsync(cancellationToken)).Count > 0;
 
     private IAsyncEnumerable<(RecordKey Key, SagaState Saga)> ListUnfinished(CancellationToken cancellationToken)
         => RecordScans.ByKey(store, Sagas, SagaSearch.NamesOf(SagaSearch.Unfinished), after: null, cancellationToken)
-            .Where(row => Reaches(SagaState.Type, row))
+            .Where(row => WorkRows.IsSaga(row) && Reaches(SagaState.Type, row))
             .Select(row => (row.Key, SagaState.Type.Read(row)));
+
+    private IAsyncEnumerable<StoredRecord> ListUnfinishedJobs(CancellationToken cancellationToken)
+    {
+        var statuses = JobFacets.NamesOf(JobFacets.Unfinished).AddRange(JobFacets.Unfinished.SelectMany(one => LegacyJobs.StatusesOf(one)));
+        return RecordScans.ByKey(store, Sagas, [.. statuses.Distinct()], after: null, cancellationToken)
+            .Where(row => WorkRows.IsJob(row) && Reaches(JobState.Type, row));
+    }
 
     private IAsyncEnumerable<StoredRecord> Scan(RecordQuery query, PurgeTarget? after, CancellationToken cancellationToken)
         => RecordScans.ByKey(store, query, [], after is null ? null : RecordKey.Create(after.Kind, after.Key), cancellationToken);
@@ -117,11 +139,12 @@ internal sealed class TaggedWork(
         where TState : class
         => scope.Tenant is null || row.State.Length == 0 || !type.IsForeign(type.Read(row), scope.Tenant);
 
-    private async Task<long> CountAsync<TState>(RecordQuery query, RecordType<TState> type, CancellationToken cancellationToken)
-        where TState : class
+    private bool ReachesWork(StoredRecord row) => WorkRows.IsJob(row) ? Reaches(JobState.Type, row) : Reaches(SagaState.Type, row);
+
+    private async Task<long> CountAsync(RecordQuery query, Func<StoredRecord, bool> reaches, CancellationToken cancellationToken)
     {
         if (scope.Tenant is null) return await store.AskAsync(one => one.CountAsync(query, cancellationToken));
-        return await Scan(query, after: null, cancellationToken).LongCountAsync(row => Reaches(type, row), cancellationToken);
+        return await Scan(query, after: null, cancellationToken).LongCountAsync(reaches, cancellationToken);
     }
 }
 

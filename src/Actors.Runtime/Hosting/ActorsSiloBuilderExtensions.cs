@@ -40,8 +40,9 @@ public static class ActorsSiloBuilderExtensions
         SettingsFiles.AddIfNamed(silo.Configuration, silo.Services);
         List<ServiceDescriptor> others = [.. silo.Services];
         silo.AddKernel();
+        silo.Services.TryAddKeyedSingleton(Clocks.Real, TimeProvider.System);
         silo.Services.AddEntities();
-        silo.Services.AddJobQueue();
+        silo.Services.AddJobEngine();
         silo.Services.AddLeaders();
         silo.Services.AddLocks();
         silo.Services.AddOutbound();
@@ -77,6 +78,7 @@ public static class ActorsSiloBuilderExtensions
         .AddHostedService(provider => provider.GetRequiredService<SiloDrain>());
 
     private static void AddOverview(this IServiceCollection services) => services
+        .AddHostedService<SagaStatusMonitor>()
         .AddSingleton<OverviewReader>()
         .AddTransient<ScheduleSurvey>()
         .AddHostedService<ProblemGauge>()

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Actors.Contracts;
 using Actors.Entities;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
@@ -22,7 +23,11 @@ internal sealed record EmptyAssembly(Assembly Assembly, string Noun);
 
 /// <summary>Finds mistakes that no single class shows.</summary>
 internal sealed class RegistrationValidator(
-    IServiceProviderIsService services, IEnumerable<EmptyAssembly> searched, IEnumerable<EntityRegistration> entities, SagaRegistry sagas)
+    IServiceProviderIsService services,
+    IEnumerable<EmptyAssembly> searched,
+    IEnumerable<EntityRegistration> entities,
+    SagaRegistry sagas,
+    JobClasses jobs)
     : IValidateOptions<Registrations>
 {
     private const string NoStore = "AddActors needs a store. Choose one in its callback, such as AddActors(actors => actors.UsePostgres(connectionString)): "
@@ -33,7 +38,7 @@ internal sealed class RegistrationValidator(
         // The checks of the classes throw these too, but a silo may have no class.
         if (ConverterRegistry.Loaded.FindFaults() is { Count: > 0 } converters) return ValidateOptionsResult.Fail(converters);
 
-        List<string> wrong = [.. searched.Select(Explain), .. ExplainTargets()];
+        List<string> wrong = [.. searched.Select(Explain), .. ExplainTargets(), .. jobs.Faults];
         if (!services.IsService(typeof(IRecordDatabase))) wrong.Add(NoStore);
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }

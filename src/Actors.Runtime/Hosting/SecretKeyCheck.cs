@@ -52,8 +52,7 @@ internal sealed class SecretKeyCheck(IServiceProvider services) : IProductionChe
             if (Is(type, typeof(SagaDefinition<>))) yield return type.GenericTypeArguments[0];
         }
 
-        // A job has an input and nothing else.
-        if (blueprint is null || !definition.IsDefined(typeof(SagaAttribute), inherit: false)) yield break;
+        if (blueprint is null) yield break;
         foreach (var step in blueprint.Plan.Steps.Select(step => step.Name).OfType<string>())
         {
             if (blueprint.Results.Find(step)?.TypeFor(isOwnUndo: false) is { } result) yield return result;

@@ -1,7 +1,8 @@
+using Actors.Attempts;
+using Actors.Jobs;
 using Actors.Locks;
 using Actors.Records;
 using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using Actors.Schedules;
 using Actors.Storage;
 using Actors.Subscriptions;
@@ -42,6 +43,7 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         ?? await FindRunAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindGrantAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindSagaAsync(cancellationToken).ConfigureAwait(false)
+        ?? await FindJobAsync(cancellationToken).ConfigureAwait(false)
         ?? await FindSubscriptionAsync(cancellationToken).ConfigureAwait(false);
 
     private async Task<string?> FindDueAsync(CancellationToken cancellationToken)
@@ -84,28 +86,43 @@ internal sealed class UnfinishedWork(IReadOnlyList<IServiceProvider> silos)
         var statuses = new[] { SagaStatus.Running, SagaStatus.Compensating }.Select(status => WireNames.Of(status));
         await foreach (var record in RecordScans.ByKey(_store, query, [.. statuses], after: null, cancellationToken).ConfigureAwait(false))
         {
+            if (WorkRows.IsJob(record)) return $"'{record.Key}' is a job of an earlier release, which is being converted.";
+
             var state = SagaState.Type.Read(record);
             var saga = SagaDescriptions.Of(record.Key.Key, state);
             if (state.RetryAt is { } retry && IsLate(retry)) continue;
             if (state.AwaitsNotice()) continue;
-            if (await IsBlockedJobAsync(state, cancellationToken).ConfigureAwait(false)) continue;
             return $"The saga '{saga.Definition}/{saga.Id}' is at the step '{saga.Step}'. {saga.Error?.Detail}".TrimEnd();
         }
 
         return null;
     }
 
-    /// <summary>Whether a job in the queue is paused, or lacks its class or room in its lock. That lock's job is found by itself.</summary>
-    private async Task<bool> IsBlockedJobAsync(SagaState job, CancellationToken cancellationToken)
+    private async Task<string?> FindJobAsync(CancellationToken cancellationToken)
     {
-        if (job.Job?.Place is not { } place) return false;
-        if (silos.All(silo => silo.GetRequiredService<SagaRegistry>().Jobs.Find(job.Definition) is null)) return true;
+        var rows = RecordScans.ByKey(_store, WorkRows.Everything, JobFacets.NamesOf(JobFacets.Moving), after: null, cancellationToken);
+        await foreach (var record in rows.ConfigureAwait(false))
+        {
+            var (name, job) = (JobRules.NameOf(record.Key.Kind), JobState.Type.Read(record));
+            if (job.Claim is null && await IsBlockedAsync(name, job, cancellationToken).ConfigureAwait(false)) continue;
+            return $"The job '{name}/{record.Key.Key}' is {WireNames.Of(job.Status)}. {job.Error?.Detail}".TrimEnd();
+        }
 
-        var pause = RecordKey.Create(GrainTypes.JobClass, job.Definition);
+        return silos.Any(silo => silo.GetRequiredService<JobRunner>().IsBusy) ? "A job releases its lock." : null;
+    }
+
+    /// <summary>Whether a job waits for its time, its class, the end of a pause or a lock. That lock's job is found by itself.</summary>
+    private async Task<bool> IsBlockedAsync(string name, JobState job, CancellationToken cancellationToken)
+    {
+        if (job.IsInLine || IsLate(job.PlaceAt)) return true;
+        if (job.AwaitsBuild && job.PlaceAt > _time.GetUtcNow()) return true;
+        if (silos.All(silo => silo.GetRequiredService<JobClasses>().Find(name) is null)) return true;
+
+        var pause = RecordKey.Create(GrainTypes.JobClass, name);
         if ((await _records.ReadAsync(pause, cancellationToken).ConfigureAwait(false)).Record is not null) return true;
-        if (place.Lock is null) return false;
+        if (job is not { Hold: null, Lane: { } lane }) return false;
 
-        var key = RecordKey.Create(GrainTypes.Lock, place.Lock);
+        var key = RecordKey.Create(GrainTypes.Lock, lane);
         if (_records.HoldLeft(_records.EpochOf(key)) > TimeSpan.Zero) return true;
         if ((await _records.ReadAsync(key, cancellationToken).ConfigureAwait(false)).Record is not { } row) return false;
         var state = LockState.Type.Read(row);

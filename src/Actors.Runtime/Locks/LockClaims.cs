@@ -15,7 +15,7 @@ internal delegate Task<LockReply> ApplyLockDecision(Func<LockDraft, Decision<Loc
 /// the order of the writes. Use it only on the lock's scheduler.
 /// </summary>
 internal sealed partial class LockClaims(
-    ClaimRows rows, RecordCell<LockState> cell, ApplyLockDecision apply, IGrainFactory grains, ILogger logger)
+    ClaimRows rows, RecordCell<LockState> cell, ApplyLockDecision apply, Claimants claimants, ILogger logger)
 {
     internal const int WaitingMax = 100_000;
 
@@ -91,7 +91,7 @@ internal sealed partial class LockClaims(
         var isFirst = _breaks.TryAdd(lease.Id, done.Task);
         try
         {
-            var refusal = await Claimant(lease).LoseAsync(lease.Id, command.Reason, cancellationToken);
+            var refusal = await claimants.LoseAsync(lease, command.Reason, cancellationToken);
             if (refusal is not null) return new LockReply.Refused(refusal);
 
             await RemoveRowAsync(lease);
@@ -192,7 +192,7 @@ internal sealed partial class LockClaims(
         LeaveRequest();
         try
         {
-            var notifying = Claimant(lease).NotifyAsync(lease.Id, CancellationToken.None);
+            var notifying = claimants.NotifyAsync(lease);
             await Task.WhenAll(notifying, RemoveRowAsync(lease));
             if (await notifying) await apply(draft => ClaimMachine.MarkNotified(draft, lease.Token));
             else await EndAsync(lease.Id);
@@ -240,12 +240,6 @@ internal sealed partial class LockClaims(
 
     private Task RemoveRowAsync(LockLease lease)
         => _queue.RemoveAsync(ClaimRows.PlaceOf(lease.ClaimedAt!.Value, lease.Id), CancellationToken.None);
-
-    private IClaimantGrain Claimant(LockLease lease)
-    {
-        var holder = ClaimMachine.HolderOf(lease);
-        return grains.GetRecordGrain<IClaimantGrain>(holder.Kind, holder.Key);
-    }
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -5,6 +5,7 @@ using Actors.Security;
 using Actors.Sessions;
 using Actors.Storage;
 using Actors.Telemetry;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
@@ -58,7 +59,8 @@ internal sealed partial class LockGrain(
         _sessions = new LockSessions(this, localSessions, GrainFactory, Time, logger);
         _deadlocks = new LockDeadlocks(Key.Key, _queue, RemoveAsync, () => _over ? null : Cell.Now.Elapsed, GrainFactory, Time, logger);
         _released = new EarlyReleases(_options.ReleaseLag, Time, AdvanceAsync);
-        _claims = new LockClaims(new ClaimRows(Key.Key, records, listings), Cell, ApplyAsync, GrainFactory, logger);
+        var claimants = new Claimants(GrainFactory, ServiceProvider.GetRequiredService<IGrainlessRecords>());
+        _claims = new LockClaims(new ClaimRows(Key.Key, records, listings), Cell, ApplyAsync, claimants, logger);
         Count();
         if (Cell.Image.State is { HasClaims: true }) ArmFor(now.Elapsed);
     }

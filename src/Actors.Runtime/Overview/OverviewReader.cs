@@ -9,6 +9,7 @@ using Actors.Sagas;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Subscriptions;
+using Actors.Upgrades;
 
 namespace Actors.Overview;
 
@@ -22,6 +23,7 @@ internal sealed class OverviewReader(
     SubscriptionMonitor subscriptions,
     SelectionCheck selections,
     SagaRegistry registry,
+    JobClasses jobs,
     TimeProvider time)
 {
     private const int ItemsMax = 100;
@@ -41,12 +43,12 @@ internal sealed class OverviewReader(
         var roles = store.AskAsync(one => one.CountByStatusAsync(new RecordQuery { Kind = GrainTypes.Role }, CancellationToken.None));
         var stranded = FindStrandedAsync();
         var (sagas, endedCountedAt) = await _sagas.CountAsync();
-        var jobKinds = await JobIndex.FindJobKindsAsync(store, CancellationToken.None);
-        var storedJobs = jobKinds.Select(kind => kind[SagaKeys.KindPrefix.Length..]);
+        var jobKinds = await JobSearch.FindKindsAsync(store, CancellationToken.None);
+        var storedJobs = jobKinds.Select(JobRules.NameOf);
 
         // A saga class can have the name of an earlier job.
         var onlyJobs = jobKinds.Except(registry.Names.Select(SagaKeys.Kind)).ToHashSet();
-        var byIsJob = sagas.ToLookup(some => onlyJobs.Contains(some.Kind));
+        var byIsJob = sagas.ToLookup(some => JobFacets.Read(some.Status) is not null || onlyJobs.Contains(some.Kind));
 
         var problems = await _groups.FindProblemsAsync(sagas);
         var overview = new ClusterOverview
@@ -58,8 +60,8 @@ internal sealed class OverviewReader(
             Locks = await locks,
             Roles = new RoleCounts(Sum(await roles, LeaderServices.Held), Sum(await roles, LeaderServices.Free)),
             Sagas = SagaSearch.All.ToImmutableSortedDictionary(status => status, status => Sum(byIsJob[false], WireNames.Of(status))),
-            Jobs = await CountJobsAsync(byIsJob[true], hasJobs: jobKinds.Count > 0),
-            JobNames = [.. storedJobs.Union(registry.Jobs.Names).Order(StringComparer.Ordinal)],
+            Jobs = CountJobs(byIsJob[true]),
+            JobNames = [.. storedJobs.Union(jobs.Names).Order(StringComparer.Ordinal)],
             EndedSagasCountedAt = endedCountedAt,
             SagaProblems = [.. problems.OrderByDescending(one => one.Status == SagaStatus.Stuck).ThenByDescending(one => one.Count)],
             VacantRoles = [.. await vacantRoles],
@@ -73,7 +75,7 @@ internal sealed class OverviewReader(
             SubscriptionsWithRefusedEvents = NamesOf(await measures, state => state.Refused is not null),
             SubscriptionsInLoops = NamesOf(await measures, state => SubscriberLoops.IsRecent(state, time.GetUtcNow())),
         };
-        return new OverviewReading(overview, await _groups.FindPausedAsync(sagas), [.. FindPaused(await measures).Take(ItemsMax)]);
+        return new OverviewReading(overview, await _groups.FindPausedAsync(byIsJob[false]), [.. FindPaused(await measures).Take(ItemsMax)]);
     }
 
     private static IEnumerable<PausedSubscription> FindPaused(IEnumerable<SubscriptionMeasure> measures) => measures
@@ -85,6 +87,12 @@ internal sealed class OverviewReader(
 
     private static long Sum(IEnumerable<StatusCount> counts, string status)
         => counts.Where(one => one.Status == status).Sum(one => one.Count);
+
+    private static ImmutableSortedDictionary<JobStatus, long> CountJobs(IEnumerable<StatusCount> rows)
+    {
+        var counts = rows.ToLookup(some => JobFacets.Read(some.Status) ?? LegacyJobs.StatusOf(some.Status), some => some.Count);
+        return JobFacets.All.ToImmutableSortedDictionary(status => status, status => counts[status].Sum());
+    }
 
     private static VacantRole Role(StoredRecord record)
     {
@@ -122,26 +130,9 @@ internal sealed class OverviewReader(
     private async Task<ImmutableArray<StrandedSagas>> FindStrandedAsync()
     {
         var found = await grains.GetGrain<ISagaInventoryGrain>("0").ReadAsync(CancellationToken.None);
-        var stranded = found.Stranded.Select(sagas => found.Describe(sagas, registry));
+        var ofJobs = await grains.GetGrain<IJobStatisticsGrain>(JobStatistics.GrainKey).FindStrandedAsync(CancellationToken.None);
+        var stranded = found.Stranded.Select(sagas => found.Describe(sagas, registry)).Concat(ofJobs);
         return [.. stranded.OrderBy(sagas => sagas.Definition, StringComparer.Ordinal).ThenBy(sagas => sagas.Version).Take(ItemsMax)];
-    }
-
-    /// <summary>The jobs that have ended can be millions, so their numbers come from the counts that were made in the background.</summary>
-    private async Task<ImmutableSortedDictionary<JobStatus, long>> CountJobsAsync(IEnumerable<StatusCount> rows, bool hasJobs)
-    {
-        var counts = ImmutableSortedDictionary.CreateBuilder<JobStatus, long>();
-        foreach (var status in JobIndex.Statuses)
-        {
-            counts[status] = status switch
-            {
-                _ when !hasJobs => 0,
-                JobStatus.Succeeded => Sum(rows, WireNames.Of(SagaStatus.Completed)),
-                JobStatus.Cancelled => Sum(rows, WireNames.Of(SagaStatus.Compensated)) + Sum(rows, WireNames.Of(SagaStatus.Terminated)),
-                _ => await _sagas.CountJobsAsync(status),
-            };
-        }
-
-        return counts.ToImmutable();
     }
 
     private async Task<LockCounts> CountLocksAsync()

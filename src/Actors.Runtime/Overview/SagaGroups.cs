@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
@@ -31,7 +32,7 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
         Dictionary<(string Kind, string Status), SharedReading<Groups>> large = [];
 
         // One after the other, so that only one page of states is in memory.
-        foreach (var (kind, status, count) in counts.Where(some => !SagaFacets.IsFinal(some.Status) && !IsPaused(some)))
+        foreach (var (kind, status, count) in counts.Where(some => WorkStatuses.Unfinished.Contains(some.Status) && !IsPaused(some)))
         {
             var groups = await GroupAsync(Scan(kind, status, SampleMax), SampleMax);
             if (groups.Read < count)
@@ -58,7 +59,7 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
         foreach (var sagas in counts.Where(IsPaused))
         {
             if (await Scan(sagas.Kind, sagas.Status, limit: 1).FirstOrDefaultAsync() is not { } first) continue;
-            paused.Add(new PausedSagas(first.Definition, first.Id, sagas.Count, IsJob: first.JobStatus is not null));
+            paused.Add(new PausedSagas(first.Definition, first.Id, sagas.Count));
         }
 
         return paused;
@@ -68,7 +69,7 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
 
     private static TimeSpan AgeOf(TimeSpan took) => TimeSpan.FromTicks(Math.Min(took.Ticks * Pause, AgeMax.Ticks));
 
-    private static SagaProblem GroupOf(SagaDescription saga, int count) => new()
+    private static SagaProblem GroupOf(Sample saga, int count) => new()
     {
         Definition = saga.Definition,
         Status = saga.Status,
@@ -79,21 +80,26 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
         HasMore = false,
         Id = saga.Id,
         Since = saga.UpdatedAt,
-        IsJob = saga.JobStatus is not null,
+        IsJob = saga.IsJob,
     };
 
-    /// <summary>Jobs that wait for their time can be any number. An index finds the retrying ones among them.</summary>
-    private async Task<Groups> ReadManyAsync(string kind, string status)
+    private static Sample Read(StoredRecord row)
     {
-        var groups = await GroupAsync(Scan(kind, status, ReadMax), ReadMax);
-        if (!groups.IsCutOff) return groups;
+        if (WorkRows.IsSaga(row))
+        {
+            var saga = SagaDescriptions.Of(row.Key.Key, SagaState.Type.Read(row));
+            return new Sample(saga.Definition, saga.Id, saga.Status, saga.Error, saga.UpdatedAt, saga.Step, saga.Direction, IsJob: false);
+        }
 
-        var retrying = await GroupAsync(Scan(kind, status, ReadMax, JobIndex.TagOf(JobStatus.Retrying)), ReadMax);
-        var others = groups.Problems.Where(problem => !retrying.Problems.Exists(one => one.Error.Code == problem.Error.Code));
-        return groups with { Problems = [.. retrying.Problems, .. others] };
+        var (name, job) = (JobRules.NameOf(row.Key.Kind), JobState.Type.Read(row));
+        var error = JobDescriptions.ErrorOf(job) is { } own ? new SagaError(JobRules.Step, own.Code, own.Detail) : null;
+        var status = JobFacets.SharedStatusOf(job);
+        return new Sample(name, row.Key.Key, status, error, job.ChangedAt, JobRules.Step, SagaDirection.Forward, IsJob: true);
     }
 
-    private static async Task<Groups> GroupAsync(IAsyncEnumerable<SagaDescription> sagas, int limit)
+    private Task<Groups> ReadManyAsync(string kind, string status) => GroupAsync(Scan(kind, status, ReadMax), ReadMax);
+
+    private static async Task<Groups> GroupAsync(IAsyncEnumerable<Sample> sagas, int limit)
     {
         var read = 0;
         Dictionary<(string? Step, SagaDirection Direction, string Code, bool IsJob), SagaProblem> groups = [];
@@ -102,7 +108,7 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
             read++;
             if (saga.Error is not { } error) continue;
 
-            var key = (saga.Step, saga.Direction, error.Code, saga.JobStatus is not null);
+            var key = (saga.Step, saga.Direction, error.Code, saga.IsJob);
             var group = groups.GetValueOrDefault(key);
             var count = (group?.Count ?? 0) + 1;
             var isOldest = group is null || saga.UpdatedAt < group.Since;
@@ -112,12 +118,22 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
         return new Groups([.. groups.Values], read, IsCutOff: read == limit);
     }
 
-    private IAsyncEnumerable<SagaDescription> Scan(string kind, string status, int limit, string? tag = null)
+    private IAsyncEnumerable<Sample> Scan(string kind, string status, int limit)
     {
-        var query = new RecordQuery { Kind = kind, Status = status, Tag = tag, Limit = Math.Min(limit, RecordQuery.LimitMax) };
-        var rows = RecordScans.ByKey(store, query, CancellationToken.None).Take(limit);
-        return rows.Select(row => SagaDescriptions.Of(row.Key.Key, SagaState.Type.Read(row)));
+        var query = new RecordQuery { Kind = kind, Status = status, Limit = Math.Min(limit, RecordQuery.LimitMax) };
+        return RecordScans.ByKey(store, query, CancellationToken.None).Take(limit).Select(Read);
     }
+
+    /// <summary>What a group takes from one of its sagas or jobs.</summary>
+    private sealed record Sample(
+        string Definition,
+        string Id,
+        SagaStatus Status,
+        SagaError? Error,
+        DateTimeOffset UpdatedAt,
+        string? Step,
+        SagaDirection Direction,
+        bool IsJob);
 
     private sealed record Groups(List<SagaProblem> Problems, int Read, bool IsCutOff);
 }

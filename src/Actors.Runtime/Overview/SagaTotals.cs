@@ -1,4 +1,4 @@
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -6,7 +6,7 @@ using Actors.Storage;
 namespace Actors.Overview;
 
 /// <summary>
-/// Counts the sagas of the overview. Those that have ended can be millions, so a large store counts them in the background.
+/// Counts the sagas and jobs of the overview. Those that have ended can be millions, so a large store counts them in the background.
 /// </summary>
 internal sealed class SagaTotals(StoreListings store, TimeProvider time)
 {
@@ -27,23 +27,19 @@ internal sealed class SagaTotals(StoreListings store, TimeProvider time)
     {
         if (_ended is null || _ended.Counts.Sum(count => count.Count) < SmallStoreMax)
         {
-            var first = await CountAsync(SagaSearch.Everything with { CountMax = SmallStoreMax });
+            var first = await CountAsync(WorkRows.Everything with { CountMax = SmallStoreMax });
             if (first.Sum(count => count.Count) < SmallStoreMax) return (first, null);
         }
 
-        var unfinished = await _backlog.CountUnfinishedAsync();
+        var unfinished = await _backlog.CountAsync(WorkStatuses.Unfinished);
         var ended = await LatestEndedAsync();
         return ([.. unfinished, .. ended.Counts], ended.At);
     }
 
-    /// <summary>Counts the jobs of a status that is not final, by their tag.</summary>
-    internal Task<long> CountJobsAsync(JobStatus status)
-        => _backlog.CountAsync(SagaSearch.Everything with { Tag = JobIndex.TagOf(status) });
-
     /// <summary>Counts the sagas that have guessed a refusal. Their tag is in an index, so the others cost nothing.</summary>
     internal async Task<long> CountGuessesAsync()
     {
-        var query = SagaSearch.Everything with { Tag = SagaFacets.TagOfUser(SagaRules.GuessedTag), CountMax = SagaRules.GuessesCountedMax };
+        var query = WorkRows.Everything with { Tag = WorkRows.TagOfUser(SagaRules.GuessedTag), CountMax = SagaRules.GuessesCountedMax };
         return Math.Min(await store.AskAsync(one => one.CountAsync(query, CancellationToken.None)), SagaRules.GuessesCountedMax);
     }
 
@@ -63,10 +59,10 @@ internal sealed class SagaTotals(StoreListings store, TimeProvider time)
     private async Task<Ended> CountEndedAsync()
     {
         var (at, started) = (time.GetUtcNow(), time.GetTimestamp());
-        var counts = await CountAsync(SagaSearch.Everything);
+        var counts = await CountAsync(WorkRows.Everything);
         var pause = time.GetElapsedTime(started) * Pause;
         return new Ended(
-            [.. counts.Where(count => SagaFacets.IsFinal(count.Status))], at, at + (pause > PauseMin ? pause : PauseMin));
+            [.. counts.Where(count => !WorkStatuses.Unfinished.Contains(count.Status))], at, at + (pause > PauseMin ? pause : PauseMin));
     }
 
     private Task<IReadOnlyList<StatusCount>> CountAsync(RecordQuery query)

@@ -16,13 +16,6 @@ namespace Actors.Placement;
 /// </summary>
 internal sealed class NearPlacement : PlacementStrategy;
 
-/// <summary>Knows the grains that only some silos can serve.</summary>
-internal interface IPlacementNeeds
-{
-    /// <summary>Returns the chosen silo, or another one of <paramref name="silos"/> if only that has what the grain needs.</summary>
-    ValueTask<SiloAddress> CorrectAsync(GrainId grain, SiloAddress chosen, SiloAddress[] silos);
-}
-
 internal sealed class NearPlacementDirector(GrainShare share, IOptions<RecordStoreOptions> options, IServiceProvider services)
     : IPlacementDirector
 {
@@ -33,17 +26,9 @@ internal sealed class NearPlacementDirector(GrainShare share, IOptions<RecordSto
 
     private SiloDrain Drain => field ??= services.GetRequiredService<SiloDrain>();
 
-    private IPlacementNeeds Needs => field ??= services.GetRequiredService<IPlacementNeeds>();
-
-    public async Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
+    public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
         var silos = context.GetCompatibleSilos(target);
-        var chosen = await ChooseAsync(target, context, silos).ConfigureAwait(false);
-        return await Needs.CorrectAsync(target.GrainIdentity, chosen, silos).ConfigureAwait(false);
-    }
-
-    private Task<SiloAddress> ChooseAsync(PlacementTarget target, IPlacementContext context, SiloAddress[] silos)
-    {
         var hinted = IPlacementDirector.GetPlacementHint(target.RequestContextData, silos) is not null;
         if (!hinted && FindSuccessor(silos) is { } successor) return Task.FromResult(successor);
         if (!hinted && ChooseByDatabase(target.GrainIdentity, silos) is { } silo) return Task.FromResult(silo);

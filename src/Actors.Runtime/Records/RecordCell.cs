@@ -40,6 +40,9 @@ internal sealed class RecordCell<TState>(
     /// <summary>Since when a commit has been waiting for a user's transaction that holds the row; null if none is.</summary>
     public DateTimeOffset? BlockedSince => _commits.BlockedSince;
 
+    /// <inheritdoc cref="RecordCommits{TState}.HasEnded"/>
+    public bool HasEnded => _commits.HasEnded;
+
     public RecordType<TState> Type => type;
 
     public CommitSignal Signal => _commits.Signal;
@@ -61,6 +64,15 @@ internal sealed class RecordCell<TState>(
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;
     }
+
+    /// <summary>
+    /// Begins without a row, instead of <see cref="LoadAsync"/>. Only the commit of an insert proves that there was none.
+    /// </summary>
+    /// <param name="floor">The highest floor of the kind that is known.</param>
+    /// <param name="utc">The database's clock.</param>
+    /// <param name="lag">By how much that may be behind.</param>
+    public void AssumeAbsent(long floor, DateTimeOffset utc, TimeSpan lag)
+        => _commits.Start(new RecordSnapshot(Record: null, floor, utc), time.GetTimestamp(), lag);
 
     /// <inheritdoc cref="RecordClock.Backdate"/>
     public void Backdate(long timestamp, TimeSpan max) => _commits.Clock.Backdate(timestamp, max);

@@ -61,9 +61,12 @@ internal sealed class RecordCommits<TState>(
         Clock.Start(snapshot.Now, timestamp, lag);
         StoredLength = snapshot.Record?.State.Length ?? 0;
         var epoch = store.EpochOf(key);
-        var loaded = snapshot.Record is { } record
-            ? new RecordImage<TState>(type.Read(record, snapshot.Now), record.Version, epoch)
-            : new RecordImage<TState>(null, snapshot.Floor, epoch);
+        var loaded = snapshot.Record switch
+        {
+            null => new RecordImage<TState>(null, snapshot.Floor, epoch),
+            { } record when type.Owns(record) => new RecordImage<TState>(type.Read(record, snapshot.Now), record.Version, epoch),
+            { } record => new RecordImage<TState>(null, record.Version, epoch) { IsTaken = true },
+        };
         Committed = loaded with { TokenFloor = Epochs.TokenFloorAt(snapshot.Now) };
         _committedFacets = snapshot.Record is { } stored ? new Facets(stored.Status, stored.Tags) : Facets.None;
         _newest = Committed;

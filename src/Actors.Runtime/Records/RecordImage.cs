@@ -13,6 +13,9 @@ internal readonly record struct RecordImage<TState>(TState? State, long Version,
     /// </summary>
     public long TokenFloor { get; init; }
 
+    /// <summary>Whether a row of another type has the key. There is no state then, and none can be written.</summary>
+    public bool IsTaken { get; init; }
+
     public bool Exists => State is not null;
 
     /// <summary>Returns the version of the next command. If that issues tokens, <paramref name="versionMin"/> is the last one.</summary>

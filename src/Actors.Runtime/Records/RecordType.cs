@@ -10,6 +10,12 @@ internal sealed record RecordType<TState>
 {
     internal Func<TState, Facets> Facets { get; init; } = _ => Records.Facets.None;
 
+    /// <summary>The place of a state in the queue of its kind, or null.</summary>
+    internal Func<TState, QueuePlace?> PlaceOf { get; init; } = _ => null;
+
+    /// <summary>Whether a row is of this type, for a kind that two types share. The cell never reads or writes another.</summary>
+    internal Func<StoredRecord, bool> Owns { get; init; } = _ => true;
+
     /// <summary>The tenant that a state belongs to, or null. The cell refuses the commands and reads of other tenants.</summary>
     internal Func<TState, string?> OwnerOf { get; init; } = _ => null;
 
@@ -28,6 +34,9 @@ internal sealed record RecordType<TState>
     /// <summary>Whether a state is stored in the envelope that 0.2.0 fails to read. New members use a higher format instead.</summary>
     internal Func<TState, bool> NeedsEnvelope { get; init; } = _ => false;
 
+    /// <summary>Reads a row that an earlier release has stored as another type. Returns null for any other row.</summary>
+    internal Func<StoredRecord, TState?> ReadEarlier { get; init; } = _ => null;
+
     /// <summary>Rewrites JSON of an earlier release that could not be deserialized otherwise.</summary>
     internal Func<string, string> UpgradeJson { get; init; } = json => json;
 
@@ -43,6 +52,8 @@ internal sealed record RecordType<TState>
     /// <summary>Reads a row that any release has written. A reader that never writes it back can leave out the database's clock.</summary>
     internal TState Read(StoredRecord row, DateTimeOffset? now = null)
     {
+        if (ReadEarlier(row) is { } earlier) return earlier;
+
         var json = UpgradeJson(RowFormats.Unwrap(row, LatestFormat));
         return Upgrade(StateJson.Read<TState>(json), row, now ?? row.UpdatedAt);
     }

@@ -62,6 +62,7 @@ internal static class RecordWrites
         where TState : class
     {
         var facets = to.State is { } state ? type.Facets(state) : Facets.None;
+        var place = to.State is null ? null : type.PlaceOf(to.State);
         var events = Events(commands);
         return new RecordWrite
         {
@@ -78,9 +79,10 @@ internal static class RecordWrites
             State = to.State is null ? "" : type.Write(to.State),
             Status = facets.Status,
             Tags = facets.Tags,
+            Place = place,
             Start = to.State is null ? StartQuery.Unknown : type.SortKey(to.State),
             LongestLease = to.State is null ? TimeSpan.Zero : type.LongestLease(to.State),
-            KeepsFacets = from.Image.Exists && Same(from.Facets, facets),
+            KeepsFacets = from.Image.State is { } stored && Same(from.Facets, facets) && type.PlaceOf(stored) == place,
             Due = LastDue(commands),
             Events = events,
             Cause = events.All(one => one.Id is not null) ? LeastChain(commands).CreateId() : null,

@@ -1,7 +1,7 @@
+using Actors.Attempts;
 using Actors.Erasure;
 using Actors.Feed;
 using Actors.Hosting;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Checks;
 using Actors.Sagas.Definitions;
@@ -21,11 +21,11 @@ internal static class SagaServices
         services.TryAddSingleton(CreateRecordType);
         services.TryAddSingleton<SagaCatalog>();
         services.TryAddSingleton<SagaLimits>();
+        services.TryAddSingleton(provider => provider.GetRequiredService<SagaLimits>().Suspects);
         services.TryAddSingleton<SagaParticipants>();
         services.TryAddSingleton<SagaTransport>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IOutgoingGrainCallFilter, GrainDeadlocks.CallFilter>());
         services.AddSingleton<IWarmedFeature, SagaWarmUp>();
-        services.AddHostedService<SagaStatusMonitor>();
         services.TryAddSingleton<SagaBuilds>();
         services.AddGrainService<SagaBuildService>();
         services.AddGrainService<RunningMethodService>().TryAddSingleton<MethodsInProgress>();
@@ -57,9 +57,8 @@ internal static class SagaServices
                 var classes = provider.GetServices<SagaDefinitionType>();
                 var logger = provider.GetService<ILogger<SagaRegistry>>();
                 var activator = new SagaActivator(provider, services);
-                var jobs = provider.GetServices<JobRegistration>();
                 var shortensOutages = provider.GetService<ShortOutages>() is not null;
-                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, shortensOutages, jobs);
+                return new SagaRegistry(classes, activator, new MissingTargets(provider), logger, shortensOutages);
             }
             finally
             {

@@ -1,16 +1,15 @@
 using Actors.Hosting;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas;
 
 /// <summary>Prepares the serializer for the row of the first saga, if the application has any class.</summary>
-internal sealed class SagaWarmUp(IEnumerable<SagaDefinitionType> sagas, IEnumerable<JobRegistration> jobs) : IWarmedFeature
+internal sealed class SagaWarmUp(IEnumerable<SagaDefinitionType> sagas) : IWarmedFeature
 {
     public void WarmUp()
     {
-        if (!sagas.Any() && !jobs.Any()) return;
+        if (!sagas.Any()) return;
         _ = StateJson.Write(new SagaState
         {
             Definition = "",

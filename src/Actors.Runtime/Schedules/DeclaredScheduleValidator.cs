@@ -11,6 +11,7 @@ internal sealed class DeclaredScheduleValidator(
     IEnumerable<DeclaredSchedule> declared,
     IEnumerable<EntityRegistration> entities,
     SagaRegistry sagas,
+    JobClasses jobs,
     JobInputTypes inputTypes,
     TimeProvider time)
     : IValidateOptions<Registrations>
@@ -40,11 +41,15 @@ internal sealed class DeclaredScheduleValidator(
         if (schedule.Target.EntityType is { } type) return IsRegistered(type) ? null : $"Add the entity type '{type}' with AddEntity.";
 
         if (inputTypes.Check(schedule.Target.Saga!, schedule.Target.InputType.Value) is { } otherType) return otherType.Detail;
-        var saga = sagas.Newest(schedule.Target.Saga!);
-        if (saga is null && schedule.Target.IsJob) return $"Add the class of the job '{schedule.Target.Saga}' with AddJob.";
+        if (jobs.Find(schedule.Target.Saga!) is { } job)
+        {
+            return ScheduleTargets.ReadInput(job.ReadInput, name, schedule.Target, time.GetUtcNow()).Refusal?.Detail;
+        }
+
+        if (schedule.Target.IsJob) return $"Add the class of the job '{schedule.Target.Saga}' with AddJob.";
 
         // A definition in JSON is in the store, so it is checked when the schedule is stored.
-        if (saga is null) return null;
+        if (sagas.Newest(schedule.Target.Saga!) is not { } saga) return null;
         return ScheduleTargets.ReadInput(saga, name, schedule.Target, time.GetUtcNow()).Refusal?.Detail;
     }
 

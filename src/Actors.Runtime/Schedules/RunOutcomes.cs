@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Attempts;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
@@ -83,7 +84,15 @@ internal sealed class RunOutcomes(StoreRecords store, ScheduleOrphans orphans)
         _ => Verdict.Unfinished,
     };
 
-    private static bool WasCancelled(SagaState saga) => saga.Job is not null || saga.Cause?.Code == SagaErrorCodes.Cancelled;
+    private static Verdict VerdictOf(JobStatus job) => job switch
+    {
+        JobStatus.Failed => Verdict.Failed,
+        JobStatus.Succeeded or JobStatus.Cancelled => Verdict.Settled,
+        JobStatus.Retrying => Verdict.Retrying,
+        _ => Verdict.Unfinished,
+    };
+
+    private static bool WasCancelled(SagaState saga) => saga.Cause?.Code == SagaErrorCodes.Cancelled;
 
     private async Task<Outcome> ReadAsync(ScheduleRun run, CancellationToken cancellationToken)
     {
@@ -91,9 +100,14 @@ internal sealed class RunOutcomes(StoreRecords store, ScheduleOrphans orphans)
         var snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
         if (snapshot.Record is not { } row) return new Outcome(run.Id, Status: null, Verdict.Settled);
 
+        if (WorkRows.IsJob(row))
+        {
+            var status = JobState.Type.Read(row).Status;
+            return new Outcome(run.Id, WireNames.Of(status), VerdictOf(status));
+        }
+
         var saga = SagaState.Type.Read(row);
         var verdict = VerdictOf(saga);
-        if (saga.Job is not null) return new Outcome(run.Id, WireNames.Of(JobStates.StatusOf(saga)), verdict);
         return new Outcome(run.Id, verdict == Verdict.Retrying ? "retrying" : WireNames.Of(saga.Status), verdict);
     }
 

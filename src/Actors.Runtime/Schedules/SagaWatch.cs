@@ -6,7 +6,7 @@ namespace Actors.Schedules;
 /// Tells one schedule when the saga ends that its next run waits for. It runs on the grain's scheduler. It is only a hint: the grain asks
 /// the saga again, and a sweep replaces a watch that was lost.
 /// </summary>
-internal sealed partial class SagaWatch(ActorsClient actors, Func<Task> onEnded, ILogger logger)
+internal sealed partial class SagaWatch(EarlierRuns runs, Func<Task> onEnded, ILogger logger)
 {
     private ScheduledSaga? _saga;
     private CancellationTokenSource? _stop;
@@ -27,7 +27,7 @@ internal sealed partial class SagaWatch(ActorsClient actors, Func<Task> onEnded,
         _stop = stop;
         try
         {
-            await actors.Sagas.Get(saga.Definition, saga.Id).ObserveAsync(stop.Token).FirstAsync(ScheduleTargets.HasEnded, stop.Token);
+            await runs.WaitForEndAsync(saga, stop.Token);
         }
         catch (Exception exception)
         {

@@ -13,7 +13,7 @@ internal sealed partial class ScheduleGrain(
     ScheduleOrphans orphans,
     RunOutcomes outcomes,
     ZoneRulesLog zones,
-    ActorsClient actors,
+    EarlierRuns earlierRuns,
     ILogger<ScheduleGrain> logger)
     : RecordGrain<ScheduleState>(ScheduleState.Type), IScheduleGrain, IRereadingGrain, IVersionedGrain, IClearedGrain
 {
@@ -29,7 +29,7 @@ internal sealed partial class ScheduleGrain(
 
     private string Name => Key.Key;
 
-    private SagaWatch Watch => field ??= new SagaWatch(actors, ContinueAsync, logger);
+    private SagaWatch Watch => field ??= new SagaWatch(earlierRuns, ContinueAsync, logger);
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
@@ -205,13 +205,10 @@ internal sealed partial class ScheduleGrain(
         }
     }
 
-    /// <summary>Only an operator's retry of a failed job makes it untrue that a saga has ended.</summary>
     private async Task<LastSagaAnswer> AskLastSagaAsync()
     {
         if (Cell.Image.State is not { Pending: null, Schedule.AllowsOverlap: false, LastSaga: { } last }) return new LastSagaAnswer();
-        return await targets.FindUnfinishedAsync(last, SiloEnding) is { } unfinished
-            ? new LastSagaAnswer(Failing: ScheduleTargets.FindFailure(unfinished))
-            : new LastSagaAnswer(Ended: last);
+        return await earlierRuns.AskAsync(last, SiloEnding);
     }
 
     private async Task<ScheduleReply> ReplyAsync(ScheduleOutcome outcome, bool readsOutcomes = false)
@@ -260,7 +257,4 @@ internal sealed partial class ScheduleGrain(
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The scheduled run '{Run}' {Outcome}. {Detail}")]
     private partial void LogBlockedRun(string run, string outcome, string? detail);
-
-    /// <summary>What is known of the last saga. Both are null if it was not asked, or merely runs.</summary>
-    private sealed record LastSagaAnswer(ScheduledSaga? Ended = null, FailingSaga? Failing = null);
 }

@@ -11,6 +11,7 @@ internal static class ScheduleServices
     internal static void AddSchedules(this IServiceCollection services)
     {
         services.TryAddSingleton<ScheduleTargets>();
+        services.TryAddSingleton<EarlierRuns>();
         services.TryAddSingleton<RunOutcomes>();
         services.TryAddSingleton<ZoneRulesLog>();
         services.TryAddSingleton<DeclaredSchedules>();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Erasure;
@@ -11,7 +12,7 @@ namespace Actors.Schedules;
 
 /// <summary>Checks what a schedule is to do, and does it. Every call can be repeated.</summary>
 internal sealed class ScheduleTargets(
-    IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas, SagaRegistry registry, JobSilos jobSilos, JobInputTypes inputTypes)
+    IGrainFactory grains, ICommandTargets commands, SagaCatalog sagas, JobClasses jobs, JobSilos jobSilos, JobInputTypes inputTypes)
 {
     /// <summary>Returns the target in the form in which it is stored, with its secrets marked, or why it could never run.</summary>
     internal async Task<(ScheduleTarget Target, Refusal? Refusal)> ReadAsync(
@@ -26,11 +27,11 @@ internal sealed class ScheduleTargets(
         }
 
         if (inputTypes.Check(target.Saga!, target.InputType.Value) is { } otherType) return (target, otherType);
-        if (target.IsJob && registry.Jobs.Find(target.Saga!) is null)
+        if (jobs.Find(target.Saga!) is { } job) return ReadInput(job.ReadInput, name, target, now);
+        if (target.IsJob)
         {
-            var id = ScheduleMachine.IdOf(name, now);
-            var read = await jobSilos.ReadElsewhereAsync(target.Saga!, id, target.Body!, target.InputType.Value, cancellationToken);
-            return read is null ? (target, registry.Jobs.RefuseUnknown(target.Saga!)) : (target with { Body = read.Input }, read.Refusal);
+            var read = await jobSilos.ReadElsewhereAsync(target.Saga!, target.Body!, target.InputType.Value, cancellationToken);
+            return read is null ? (target, jobs.RefuseUnknown(target.Saga!)) : (target with { Body = read.Input }, read.Refusal);
         }
 
         if (await sagas.NewestAsync(target.Saga!, cancellationToken) is not { } saga) return (target, sagas.RefuseUnknown(target.Saga!));
@@ -40,8 +41,13 @@ internal sealed class ScheduleTargets(
     /// <summary>Returns the target with its input as the saga stores it, or why the saga would refuse that input.</summary>
     internal static (ScheduleTarget Target, Refusal? Refusal) ReadInput(
         SagaBlueprint saga, string name, ScheduleTarget target, DateTimeOffset now)
+        => ReadInput(json => saga.ReadInput(ScheduleMachine.IdOf(name, now), json), name, target, now);
+
+    /// <summary>Returns the target with its input as a saga or a job stores it, or why that would refuse the input.</summary>
+    internal static (ScheduleTarget Target, Refusal? Refusal) ReadInput(
+        Func<string, (string Input, Refusal? Refusal)> read, string name, ScheduleTarget target, DateTimeOffset now)
     {
-        var (input, refusal) = saga.ReadInput(ScheduleMachine.IdOf(name, now), InputOf(name, target, now));
+        var (input, refusal) = read(InputOf(name, target, now));
         if (target.Body is not null) return (target with { Body = input }, refusal);
         if (refusal is null) return (target, null);
         return (target, refusal with { Detail = $"The schedule has no input, so the saga gets an Occurrence. {refusal.Detail}" });
@@ -61,29 +67,6 @@ internal sealed class ScheduleTargets(
             CommandOutcome.Purged => new AttemptResult(Refusal: null, IsFinal: false),
             { } refused => new AttemptResult(refused.Refusal, IsFinal(refused)),
         };
-    }
-
-    /// <summary>Whether a saga has ended. A job that has failed counts too, or it would stop all later runs.</summary>
-    internal static bool HasEnded(SagaDescription saga) => saga.IsFinal || saga.JobStatus == JobStatus.Failed;
-
-    /// <summary>Returns null unless a saga that has not ended fails. It quotes no error's message, which may have personal data.</summary>
-    internal static FailingSaga? FindFailure(SagaDescription saga)
-    {
-        var isStuck = saga.Status == SagaStatus.Stuck;
-        if (saga.Error is not { } error || (saga.Attempts == 0 && !isStuck)) return null;
-
-        var noun = saga.JobStatus is null ? "saga" : "job";
-        var trouble = isStuck ? "is stuck" : $"has failed in attempt {saga.Attempts}";
-        var detail = $"The {noun} '{saga.Definition}/{saga.Id}' of an earlier run {trouble} with '{error.Code}', and holds back all later "
-            + $"runs. Fix the cause, cancel that {noun}, or allow the schedule to overlap.";
-        return new FailingSaga(new ScheduledSaga(saga.Definition, saga.Id), detail);
-    }
-
-    /// <summary>Returns null if the saga has ended, or does not exist.</summary>
-    internal async Task<SagaDescription?> FindUnfinishedAsync(ScheduledSaga saga, CancellationToken cancellationToken)
-    {
-        var reply = await Saga(saga.Definition, saga.Id).DescribeAsync(cancellationToken);
-        return reply is SagaReply.Done done && !HasEnded(done.Saga) ? done.Saga : null;
     }
 
     /// <summary>Whether a stored target is a new one as another build has written it.</summary>
@@ -106,20 +89,28 @@ internal sealed class ScheduleTargets(
     private static string InputOf(string name, ScheduleTarget target, DateTimeOffset dueAt)
         => target.Body ?? ActorsJson.Write(new Occurrence(name, dueAt));
 
-    /// <summary>Returns null if the saga was started.</summary>
+    /// <summary>Returns null if the saga was started, or the job enqueued.</summary>
     private async Task<CommandOutcome.Refused?> StartAsync(string name, RunToSend send, CancellationToken cancellationToken)
     {
         var (run, target) = (send.Run, send.Target);
-        var start = new StartSaga
+        var input = InputOf(name, target, run.DueAt);
+        ImmutableArray<string> tags = [.. send.Tags.Prepend($"schedule:{name}").Distinct()];
+        if (await IsJobAsync(target, cancellationToken))
         {
-            Input = InputOf(name, target, run.DueAt),
-            Tags = [.. send.Tags.Prepend($"schedule:{name}").Distinct()],
-            DueAt = run.DueAt,
-            IsJob = target.IsJob,
-        };
-        var reply = await Saga(target.Saga!, run.Id).StartAsync(start, cancellationToken);
+            var enqueue = new EnqueueJob { Name = target.Saga!, Id = run.Id, Input = input, Tags = tags, DueAt = run.DueAt };
+            var enqueued = await grains.GetJobs().ExecuteAsync(enqueue, cancellationToken);
+            return enqueued.Refusal is { } refusal ? CommandOutcome.Of(refusal) : null;
+        }
+
+        var saga = grains.GetRecordGrain<ISagaGrain>(SagaKeys.Kind(target.Saga!), run.Id);
+        var reply = await saga.StartAsync(new StartSaga { Input = input, Tags = tags, DueAt = run.DueAt }, cancellationToken);
         return reply is SagaReply.Refused refused ? CommandOutcome.Of(refused.Refusal) : null;
     }
+
+    /// <summary>A target from JSON names a job as it names a saga.</summary>
+    private async Task<bool> IsJobAsync(ScheduleTarget target, CancellationToken cancellationToken)
+        => target.IsJob || jobs.Find(target.Saga!) is not null
+            || await jobSilos.FindOthersAsync(target.Saga!, cancellationToken) is [_, ..];
 
     /// <summary>Returns null if the command was applied.</summary>
     private async Task<CommandOutcome.Refused?> ExecuteAsync(RunToSend send, CancellationToken cancellationToken)
@@ -133,6 +124,4 @@ internal sealed class ScheduleTargets(
         var quote = RefusalQuotes.Write($"{kind}/{target.EntityId}", refused.Refusal.Explanation);
         return refused with { Refusal = refused.Refusal with { Detail = quote, Cause = null } };
     }
-
-    private ISagaGrain Saga(string definition, string id) => grains.GetRecordGrain<ISagaGrain>(SagaKeys.Kind(definition), id);
 }

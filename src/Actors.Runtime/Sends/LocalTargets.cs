@@ -4,7 +4,8 @@ using Actors.Sagas.Definitions;
 
 namespace Actors.Sends;
 
-internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas, JobSilos jobSilos, JobInputTypes inputTypes)
+internal sealed class LocalTargets(
+    ICommandTargets commands, SagaRegistry sagas, JobClasses jobs, JobSilos jobSilos, JobInputTypes inputTypes)
     : ILocalTargets
 {
     public Refusal? CheckSaga(string definition) => sagas.Newest(definition) is null ? sagas.RefuseUnknown(definition) : null;
@@ -15,10 +16,10 @@ internal sealed class LocalTargets(ICommandTargets commands, SagaRegistry sagas,
     public Refusal? CheckJob(string name, string id, string? input, string? inputType)
     {
         if (inputTypes.Check(name, inputType) is { } otherType) return otherType;
-        if (sagas.Jobs.Find(name) is { } job) return input is null ? null : job.Blueprint.ReadInput(id, input).Refusal;
+        if (jobs.Find(name) is { } job) return input is null ? null : job.ReadInput(input).Refusal;
 
         // In a cluster, another silo can have the class, now or later.
-        return jobSilos.IsAlone || sagas.Names.Contains(name) ? sagas.Jobs.RefuseUnknown(name) : null;
+        return jobSilos.IsAlone || sagas.Names.Contains(name) ? jobs.RefuseUnknown(name) : null;
     }
 
     public Refusal? CheckSignal(string definition, string name, string payload)

@@ -7,31 +7,30 @@ using Actors.Upgrades;
 
 namespace Actors.Sends;
 
-/// <summary>Tells the saga that a send has started from another one with the same id and input.</summary>
+/// <summary>Tells the saga or the job that a send has started from another one with the same id and input.</summary>
 internal static class SendStarts
 {
     private const string TagPrefix = "send:";
 
-    internal static StartSaga StartOf(string sender, StoredSend send)
+    internal static StartSaga StartOf(string sender, StoredSend send) => new() { Input = send.Body, Tags = [TagOf(sender, send)] };
+
+    internal static EnqueueJob EnqueueOf(string sender, StoredSend send, SentJob job)
     {
-        var start = new StartSaga { Input = send.Body, Tags = [TagOf(sender, send)] };
-        if (send.Job is not { } job) return start;
-        return start with
+        var enqueue = new EnqueueJob
         {
-            Tags = [.. start.Tags, .. job.Tags],
+            Name = JobRules.NameOf(send.Kind),
+            Id = send.Key,
+            Input = send.Body,
+            Tags = job.Tags,
             DueAt = job.DueAt,
-            IsJob = true,
             IsTyped = true,
             InputType = job.InputType,
         };
-    }
+        if (job.KeyRule is null) return enqueue with { Tags = [TagOf(sender, send), .. job.Tags] };
 
-    /// <summary>A receipt recognizes the repeats of this send, so the job needs no tag for that.</summary>
-    internal static EnqueueByKey KeyedOf(string sender, StoredSend send)
-    {
-        var start = StartOf(sender, send) with { Tags = send.Job!.Tags };
+        // A receipt recognizes the repeats of this send, so the job needs no tag for that.
         var requestId = $"{TagOf(sender, send)}/{send.DueAt.UtcTicks:x}";
-        return new EnqueueByKey(start, send.Job.KeyRule is KeyRule.Replace, requestId, DurableCommand.SendRetention);
+        return enqueue with { Key = new KeyRequest(job.KeyRule is KeyRule.Replace, requestId, DurableCommand.SendRetention) };
     }
 
     /// <summary>Leaves room for the tag of the send.</summary>

@@ -10,7 +10,8 @@ using Actors.Storage;
 namespace Actors.Sends;
 
 /// <summary>Carries the sends of handlers to entities, sagas and jobs. Every call can be repeated.</summary>
-internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands, SagaRegistry sagas, ILocalTargets local) : ISendTargets
+internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands, SagaRegistry sagas, JobClasses jobs, ILocalTargets local)
+    : ISendTargets
 {
     public (string Kind, string Command) AddressOf(HandlerSend send) => send switch
     {
@@ -46,10 +47,10 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         if (send.IsSignal && sagas.Newest(definition) is null) return SendSignals.RetentionMin;
 
         // Only a silo with the class knows how long its jobs are kept.
-        if (send.Job is not null && sagas.Newest(definition) is null) return JobPlan.RetentionMin;
-
-        var sagaRetention = sagas.Newest(definition)?.Plan.Retention;
-        return sagaRetention < DurableCommand.SendRetention ? sagaRetention.Value : DurableCommand.SendRetention;
+        var retention = send.Job is null
+            ? sagas.Newest(definition)?.Plan.Retention
+            : jobs.Find(definition)?.Settings.Retention ?? JobRules.RetentionMin;
+        return retention < DurableCommand.SendRetention ? retention.Value : DurableCommand.SendRetention;
     }
 
     public async Task<Refusal?> SendAsync(RecordKey sender, StoredSend send, CancellationToken cancellationToken)
@@ -60,7 +61,7 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         var refused = await (send switch
         {
             { IsSignal: true } => SendSignals.SendAsync(SagaOf(send), by, send, cancellationToken),
-            { Job.KeyRule: not null } => EnqueueByKeyAsync(by, send, cancellationToken),
+            { Job: { } job } => EnqueueAsync(by, send, job, cancellationToken),
             _ when isToSaga => StartAsync(by, send, cancellationToken),
             _ => ExecuteAsync(by, send, cancellationToken),
         });
@@ -98,12 +99,15 @@ internal sealed class SendTargets(IGrainFactory grains, ICommandTargets commands
         return CommandOutcome.Of(SendStarts.RefuseTaken(send));
     }
 
-    /// <summary>Returns null if a run of the key follows this send.</summary>
-    private async Task<CommandOutcome.Refused?> EnqueueByKeyAsync(string sender, StoredSend send, CancellationToken cancellationToken)
+    /// <summary>Returns null if this send has enqueued the job, now or earlier, or if a run of the key follows it.</summary>
+    private async Task<CommandOutcome.Refused?> EnqueueAsync(
+        string sender, StoredSend send, SentJob job, CancellationToken cancellationToken)
     {
-        var job = grains.GetRecordGrain<IKeyedJobGrain>(send.Kind, send.Key);
-        var reply = await job.EnqueueAsync(SendStarts.KeyedOf(sender, send), cancellationToken);
-        return reply.Refusal is { } refusal ? CommandOutcome.Of(refusal) : null;
+        var reply = await grains.GetJobs().ExecuteAsync(SendStarts.EnqueueOf(sender, send, job), cancellationToken);
+        if (reply.Refusal is { } refusal) return CommandOutcome.Of(refusal);
+
+        var isOwn = job.KeyRule is not null || reply.Job!.Tags.Contains(SendStarts.TagOf(sender, send));
+        return isOwn ? null : CommandOutcome.Of(SendStarts.RefuseTaken(send));
     }
 
     /// <summary>Returns null if the command was applied.</summary>

@@ -1,12 +1,13 @@
 using Actors.Entities;
 using Actors.Feed;
+using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
 
 namespace Actors.Subscriptions;
 
 /// <summary>Finds selections that match nothing in this build.</summary>
-internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas, EventNames names)
+internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas, JobClasses jobs, EventNames names)
 {
     /// <summary>Returns why a part of the selection can match nothing, or null.</summary>
     internal async Task<string?> FindWarningAsync(SubscriptionConfiguration configuration, CancellationToken cancellationToken)
@@ -24,10 +25,18 @@ internal sealed class SelectionCheck(EntityRegistry entities, SagaCatalog sagas,
 
     private static string Explain(EventSelection filter, Refusal unknown) => $"No event matches the kind '{filter.Kind}'. {unknown.Detail}";
 
+    private static string? FindWarningOfJob(EventSelection filter, string name)
+    {
+        if (filter.Types.FirstOrDefault(type => LocalStepRules.ValidateEvent(type) is null) is not { } silent) return null;
+        return $"The job '{name}' emits no event '{silent}'. Check the name. Built-in types begin with 'saga-'.";
+    }
+
     private async Task<string?> FindWarningAsync(EventSelection filter, CancellationToken cancellationToken)
     {
         if (After(EntityAttribute.KindPrefix) is { } type) return FindWarning(filter, type);
         if (After(SagaKeys.KindPrefix) is not { } definition) return null;
+        if (jobs.Find(definition) is not null) return FindWarningOfJob(filter, definition);
+
         var saga = await sagas.NewestAsync(definition, cancellationToken);
         return saga is null ? Explain(filter, sagas.RefuseUnknown(definition)) : FindWarning(filter, saga.Plan);
 

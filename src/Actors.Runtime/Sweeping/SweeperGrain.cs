@@ -15,7 +15,12 @@ namespace Actors.Sweeping;
 /// </summary>
 [Reentrant, GrainType(GrainTypes.Sweeper)]
 internal sealed partial class SweeperGrain(
-    StoreListings store, IOptions<SweepOptions> options, TimeProvider time, SiloEnding ending, ILogger<SweeperGrain> logger)
+    StoreListings store,
+    IGrainlessRecords grainless,
+    IOptions<SweepOptions> options,
+    TimeProvider time,
+    SiloEnding ending,
+    ILogger<SweeperGrain> logger)
     : Grain, ISweeperGrain, IDisposable
 {
     private readonly SweepOptions _options = options.Value;
@@ -67,7 +72,7 @@ internal sealed partial class SweeperGrain(
             var now = time.GetUtcNow();
             var lag = due.Count == 0 ? default : now - due.Min(record => record.DueAt);
             SweepInstruments.Found(due.Count(record => record.DueAt <= now), lag);
-            var wakes = Task.WhenAll(due.Select(record => record.Key).Where(_waking.Add).Select(WakeAsync));
+            var wakes = Task.WhenAll(due.Where(record => _waking.Add(record.Key)).Select(WakeAsync));
 
             // A slow grain continues, and does not hold up the records that become due meanwhile.
             await wakes.WaitAsync(_options.Period, time, cancellationToken)
@@ -75,13 +80,17 @@ internal sealed partial class SweeperGrain(
         }));
     }
 
-    private async Task WakeAsync(RecordKey key)
+    private async Task WakeAsync(DueRecord record)
     {
+        var key = record.Key;
         await _places.WaitAsync();
         try
         {
             // The scan itself can be what has shown this silo the pause.
-            if (!_isDisposed && !store.IsPaused) await GrainFactory.GetRecordGrain<IRecordGrain>(key.Kind, key.Key).WakeAsync(_ending);
+            if (_isDisposed || store.IsPaused) return;
+
+            if (grainless.Includes(record)) await grainless.WakeAsync(key, _ending);
+            else await GrainFactory.GetRecordGrain<IRecordGrain>(key.Kind, key.Key).WakeAsync(_ending);
         }
         catch (Exception) when (_ending.IsCancellationRequested)
         {

@@ -25,9 +25,6 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         Marked = 3,
     }
 
-    // Scans are short, and must not wait behind long lists.
-    public IEntryScanner? Scanner => tags.IsComplete ? field ??= new PostgresEntryScanner(source, lists) : null;
-
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken) => PostgresPages.ReadAsync(
         source,
         PostgresPages.PlanForValues,

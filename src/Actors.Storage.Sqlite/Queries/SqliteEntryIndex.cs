@@ -3,13 +3,10 @@ using Actors.Storage.Queries;
 namespace Actors.Storage.Sqlite.Queries;
 
 /// <summary>Reads index entries from the table of tags, and keeps the triggers that mark the rows without one.</summary>
-internal sealed class SqliteEntryIndex(SqliteThread reader, SqliteThread lister, SqliteThread writer, TimeProvider clock) : IEntryIndex
+internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer, TimeProvider clock) : IEntryIndex
 {
     private const string IsRegistration = $"m.key glob '{IndexRegistration.KeyPrefix}*'";
     private const string WithTag = $"{SqliteEntryScan.InPrefix} and t.kind = $3 and t.tag = $4 order by t.key";
-
-    // Scans are short, and must not wait behind a long count.
-    public IEntryScanner Scanner => new SqliteEntryScanner(reader, lister, clock);
 
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken)
         => lister.RunAsync<IReadOnlyList<IndexRegistration>>(Registrations, cancellationToken);

@@ -7,8 +7,6 @@ internal sealed class MemoryEntryIndex(MemoryTables tables, Lock gate, TimeProvi
 {
     private readonly Dictionary<string, string> _registrations = [];
 
-    public IEntryScanner Scanner { get; } = new MemoryEntryScanner(tables, gate, clock);
-
     public Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken)
     {
         lock (gate) return Task.FromResult<IReadOnlyList<IndexRegistration>>([.. _registrations.Values.Select(IndexRegistration.Parse)]);

@@ -1,13 +1,8 @@
-using Actors.Storage.Queries;
-
 namespace Actors.Storage.Memory;
 
 /// <summary>The tables of <see cref="MemoryDatabase"/>, which holds its lock during every call.</summary>
 internal sealed class MemoryTables
 {
-    private static readonly Comparer<(string Entry, RecordKey Key)> EntryOrder = Comparer<(string Entry, RecordKey Key)>.Create(Compare);
-
-    private readonly SortedSet<(string Entry, RecordKey Key)> _entries = new(EntryOrder);
     private readonly Dictionary<RecordKey, StoredRecord> _records = [];
     private readonly Dictionary<RecordKey, long> _starts = [];
     private readonly SortedSet<(DateTimeOffset DueAt, RecordKey Key)> _due = [];
@@ -50,7 +45,6 @@ internal sealed class MemoryTables
             : record is not null && record.Version == write.ExpectedVersion;
         if (!allowed) return WriteResult.Conflict;
         if (record?.DueAt is { } due) _due.Remove((due, write.Key));
-        _entries.ExceptWith(EntriesOf(write.Key, record?.Tags ?? []));
         if (write.Action == WriteAction.Delete)
         {
             _records.Remove(write.Key);
@@ -86,9 +80,6 @@ internal sealed class MemoryTables
             && OwnerTags.AreVisibleTo(record.Tags, query.Viewer)
             && (query.Tag is null || record.Tags.Contains(query.Tag)));
 
-    internal IEnumerable<(string Entry, RecordKey Key)> EntriesIn(string from, string to)
-        => string.CompareOrdinal(from, to) < 0 ? _entries.GetViewBetween((from, default), (to, default)) : [];
-
     internal IEnumerable<StoredRecord> WithStarts()
         => _records.Values.Select(record => record with { Start = _starts.GetValueOrDefault(record.Key) });
 
@@ -121,17 +112,6 @@ internal sealed class MemoryTables
         _events.RemoveRange(0, old);
     }
 
-    private static IEnumerable<(string Entry, RecordKey Key)> EntriesOf(RecordKey key, IEnumerable<string> tags)
-        => tags.Where(EntryTags.IsEntry).Select(entry => (entry, key));
-
-    /// <summary>A bound of a range has no key, and comes before the records with its entry.</summary>
-    private static int Compare((string Entry, RecordKey Key) x, (string Entry, RecordKey Key) y)
-    {
-        var order = string.CompareOrdinal(x.Entry, y.Entry);
-        if (order == 0) order = string.CompareOrdinal(x.Key.Kind, y.Key.Kind);
-        return order == 0 ? string.CompareOrdinal(x.Key.Key, y.Key.Key) : order;
-    }
-
     private void Put(RecordWrite write, DateTimeOffset? dueAt, DateTimeOffset now)
     {
         _records[write.Key] = new StoredRecord
@@ -147,7 +127,6 @@ internal sealed class MemoryTables
         if (write.Start != StartQuery.Unknown) _starts[write.Key] = write.Start;
         if (!write.KeepsPlace) Queue.Set(write.Key, write.Place);
         if (dueAt is { } due) _due.Add((due, write.Key));
-        foreach (var entry in EntriesOf(write.Key, write.Tags)) _entries.Add(entry);
     }
 
     private void Attach(RecordWrite write, DateTimeOffset now)

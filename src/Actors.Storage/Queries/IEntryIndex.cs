@@ -6,9 +6,6 @@ namespace Actors.Storage.Queries;
 /// </summary>
 internal interface IEntryIndex
 {
-    /// <summary>Null while the database has no table of tags.</summary>
-    IEntryScanner? Scanner { get; }
-
     Task<IReadOnlyList<IndexRegistration>> ListRegistrationsAsync(CancellationToken cancellationToken);
 
     /// <summary>

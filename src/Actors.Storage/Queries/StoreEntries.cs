@@ -8,30 +8,6 @@ internal sealed class StoreEntries(IReadOnlyList<IndexedDatabase> databases, Slo
     /// <summary>The positions in <see cref="Databases"/> of those that have slots.</summary>
     internal IEnumerable<int> Owners => router.Map.Shares.Select(share => share.Database);
 
-    /// <summary>Whether all databases that have slots can scan their entries.</summary>
-    internal bool CanScan => router.Map.Shares.All(share => databases[share.Database].Entries.Scanner is not null);
-
-    /// <summary>Scans the records that one of the <see cref="Owners"/> has, so that a database which is down delays no other.</summary>
-    internal async Task<T> ScanAsync<T>(int database, Func<IEntryScanner, UnitSet, Task<T>> scan)
-    {
-        var map = router.Map;
-
-        // A slot that is on its way would otherwise have no database here until a request asks for it.
-        if (!map.IsWhole) router.RefreshSoon();
-        try
-        {
-            var held = map.Shares.FirstOrDefault(share => share.Database == database).Held ?? throw new LayoutChangedException();
-            var scanner = databases[database].Entries.Scanner
-                ?? throw new StoreOverloadedException("A database that was just added is not ready for scans.");
-            return await scan(scanner, held).ConfigureAwait(false);
-        }
-        catch (LayoutChangedException)
-        {
-            router.RefreshSoon();
-            throw;
-        }
-    }
-
     /// <summary>Reads an index in every database. Each record is in one of the results.</summary>
     internal Task<EntrySnapshot[]> ReadAsync(EntryQuery query, CancellationToken cancellation) => router.AskSharesAsync(
         (map, i, held) => databases[i].ReadAsync(query with { BytesMax = query.BytesMax / map.Shares.Length, Share = held }, cancellation),

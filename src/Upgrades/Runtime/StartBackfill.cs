@@ -1,4 +1,4 @@
-using Actors.Sagas;
+using Actors.Attempts;
 using Actors.Storage;
 using Actors.Telemetry;
 using Microsoft.Extensions.Logging;
@@ -29,7 +29,7 @@ internal sealed partial class StartBackfill(StoreListings store, ILogger logger)
         Traces.Leave();
         try
         {
-            await StoredStarts.CatchUpAsync(store, SagaSearch.Everything, ReadsMax, stopping);
+            await StoredStarts.CatchUpAsync(store, WorkRows.Everything, ReadsMax, stopping);
         }
         catch (Exception) when (stopping.IsCancellationRequested)
         {

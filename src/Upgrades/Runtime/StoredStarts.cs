@@ -1,3 +1,5 @@
+using Actors.Attempts;
+using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -10,8 +12,11 @@ internal static class StoredStarts
     // Their rows are locked together, and writers wait for them.
     private const int RowsPerWrite = 250;
 
-    internal static StoredRecord WithStart(StoredRecord saga)
-        => saga with { Start = SagaFacets.SortKeyOf(SagaState.Type.Read(saga).StartedAt) };
+    internal static StoredRecord WithStart(StoredRecord row)
+    {
+        var startedAt = WorkRows.IsJob(row) ? JobState.Type.Read(row).StartedAt : SagaState.Type.Read(row).StartedAt;
+        return row with { Start = WorkRows.SortKeyOf(startedAt) };
+    }
 
     /// <summary>Indexes the sagas of some kinds that have no start yet.</summary>
     /// <returns>
@@ -22,7 +27,8 @@ internal static class StoredStarts
     {
         if (store.Starts is not { } index) return null;
         var page = kinds with { Limit = RowsPerWrite, BytesMax = RecordPage.BytesMax };
-        var all = new StartQuery(page, SagaSearch.NamesOf(SagaSearch.All), RecordOrder.OldestFirst)
+        var all = new StartQuery(
+            page, [.. SagaSearch.NamesOf(SagaSearch.All), .. JobFacets.NamesOf(JobFacets.All)], RecordOrder.OldestFirst)
         {
             First = StartQuery.Unknown,
             Last = StartQuery.Unknown,

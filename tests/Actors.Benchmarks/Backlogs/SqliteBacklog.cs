@@ -23,8 +23,9 @@ internal sealed class SqliteBacklog(string path) : IDisposable
             $"""
             with recursive numbers (number) as (select 0 union all select number + 1 from numbers limit {copies}),
                 copies (copy_key) as (select printf('00000000-0000-0000-0000-%012d', number) from numbers)
-            insert into record (kind, key, slot, version, state, status, tags, due_at, updated_at)
-            select kind, copy_key, slot_of(copy_key), version, state, status, tags, due_at, updated_at from original, copies
+            insert into record (kind, key, slot, version, state, status, tags, due_at, updated_at, start, ready_at, lane)
+            select kind, copy_key, slot_of(copy_key), version, state, status, tags, due_at, updated_at, start, ready_at, lane
+            from original, copies
             """);
         _connection.Close();
         if (rows != copies) throw new InvalidOperationException($"The backlog has {rows} rows, instead of {copies}.");

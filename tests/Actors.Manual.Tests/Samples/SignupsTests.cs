@@ -31,7 +31,7 @@ public sealed class SignupsTests(OrdersTests.Postgres postgres) : IClassFixture<
         await Eventually.HoldsAsync(async () => await CountAsync("app", "\"Contacts\"") >= 200 && _mails.Count >= 10);
         victim.Kill();
 
-        const string Succeeded = "actors.record where kind like 'saga/%' and status = 'completed'";
+        const string Succeeded = "actors.record where kind like 'saga/%' and status = 'job-succeeded'";
         const int Jobs = Tenants * (ContactsOfTenant + MailsOfTenant);
         await Eventually.ReadAsync(() => CountAsync("store", Succeeded), jobs => jobs >= Jobs, timeout: TimeSpan.FromMinutes(4));
         Assert.Equal(2000, await CountAsync("app", "\"Contacts\""));

@@ -1,6 +1,5 @@
 using Actors.Storage;
 using Actors.Tests.Storage;
-using Actors.Tests.Support;
 
 namespace Actors.Tests.Backups;
 

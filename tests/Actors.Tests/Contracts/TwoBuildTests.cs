@@ -189,7 +189,8 @@ public sealed class TwoBuildTests : IAsyncLifetime
     {
         var now = _host.Services.GetRequiredService<TimeProvider>().GetUtcNow();
         var (request, _) = JobRequest.Read(notice, new() { Id = notice.To, Delay = delay }, now);
-        return (await Client.Jobs.EnqueueAsync(request with { InputType = null }, at: null, Cancel)).Handle;
+        await Client.Jobs.EnqueueAsync(request with { InputType = null }, at: null, Cancel);
+        return Client.Jobs.Get(request.Name, request.Id);
     }
 
     private async Task<int> ItemsAsync(string id)

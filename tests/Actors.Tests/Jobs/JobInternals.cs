@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Jobs;
 using Actors.Storage;
 using Actors.Testing;
@@ -17,6 +18,7 @@ internal static class JobInternals
     internal static async Task CopyJobAsync(this ActorsTestHost host, string name, string storedId, IEnumerable<string> ids)
     {
         var row = await ReadRowAsync(host, name, storedId);
+        var job = JobState.Type.Read(row);
         var copies = ids.Select(id => new RecordWrite
         {
             Key = RecordKey.Create(row.Key.Kind, id),
@@ -26,6 +28,8 @@ internal static class JobInternals
             State = row.State,
             Status = row.Status,
             Tags = row.Tags,
+            Start = WorkRows.SortKeyOf(job.StartedAt),
+            Place = job.Place,
         });
         var results = await Task.WhenAll(copies.Select(host.Services.GetRequiredService<RecordStore>().CommitAsync));
         Assert.All(results, result => Assert.Equal(WriteResult.Committed, result));

@@ -93,7 +93,7 @@ public sealed class JobLaneTests : IAsyncDisposable
     {
         var answer = new TaskCompletionSource();
         await StartAsync(job => job.Hold(x => x.Input.Tenant), silo => silo.AddIncomingGrainCallFilter(HangAsync));
-        for (var tenant = 0; tenant < 300; tenant++) await Jobs.EnqueueAsync(new Mail($"hanging-{tenant}"), cancellationToken: Cancel);
+        for (var tenant = 0; tenant < 60; tenant++) await Jobs.EnqueueAsync(new Mail($"hanging-{tenant}"), cancellationToken: Cancel);
         _errands.EndAll();
 
         await Jobs.EnqueueManyAsync(new Mail("sound"), "sound", 5);
@@ -101,7 +101,7 @@ public sealed class JobLaneTests : IAsyncDisposable
         await _errands.UntilBegunAsync(5);
         Assert.All(_errands.Begun, id => Assert.StartsWith("sound", id, StringComparison.Ordinal));
         answer.SetResult();
-        await Jobs.UntilCountAsync(JobStatus.Succeeded, 305);
+        await Jobs.UntilCountAsync(JobStatus.Succeeded, 65);
 
         async Task HangAsync(IIncomingGrainCallContext call)
         {

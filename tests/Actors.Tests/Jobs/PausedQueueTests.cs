@@ -1,7 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Actors.Cli.Store;
-using Actors.Jobs;
 using Actors.Testing;
 using Actors.Tests.Backups;
 using Actors.Tests.Storage;

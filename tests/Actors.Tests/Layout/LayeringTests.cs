@@ -112,9 +112,9 @@ public sealed partial class LayeringTests
     [Fact]
     public void A_folder_of_sagas_uses_only_those_below_it()
     {
-        // The files beside the folders connect them to the host. Of these, every folder may use the options and the metrics.
+        // The files beside the folders connect them to the host. Of these, every folder may use the options.
         string[] order = ["Machine", "Definitions", "Targets", "Listing", "Execution", SagaSources.NoFolder];
-        string[] shared = ["SagaOptions.cs", "SagaInstruments.cs"];
+        string[] shared = ["SagaOptions.cs"];
         Assert.Equal(order.Order(), SagaSources.All.Select(file => file.Folder).Distinct().Order());
 
         var upwards = from file in SagaSources.All

@@ -20,6 +20,9 @@ public sealed class PillarTests
         // Sagas have enough files for folders of their own.
         var machine = pillar == "Sagas" ? "Sagas/Machine" : pillar;
         var execution = pillar == "Sagas" ? "Sagas/Execution" : pillar;
+
+        // They share their metrics with jobs.
+        var instruments = pillar == "Sagas" ? "Attempts" : pillar;
         string[] roles =
         [
             $"Actors.Abstractions/{pillar}/I{noun}Grain.cs",
@@ -29,7 +32,7 @@ public sealed class PillarTests
             $"Actors.Runtime/{machine}/{noun}State.cs",
             $"Actors.Runtime/{execution}/{noun}Grain.cs",
             $"Actors.Runtime/{pillar}/{noun}Options.cs",
-            $"Actors.Runtime/{pillar}/{noun}Instruments.cs",
+            $"Actors.Runtime/{instruments}/{noun}Instruments.cs",
             $"Actors.Runtime/{pillar}/{noun}Services.cs",
             $"Actors.Runtime/{pillar}/README.md",
             $"Actors.Client/{pillar}/{noun}Client.cs",

@@ -2,6 +2,8 @@ using System.Buffers.Text;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text;
+using Actors.Overview;
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;

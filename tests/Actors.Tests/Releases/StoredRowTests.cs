@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using Actors.Attempts;
 using Actors.Entities;
 using Actors.Erasure;
 using Actors.GrainStorage;
@@ -29,6 +30,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
     private static readonly Dictionary<string, Type> States = new()
     {
         ["entity"] = typeof(EntityState),
+        ["job"] = typeof(JobState),
         ["job-class"] = typeof(JobPauseState),
         ["lock"] = typeof(LockState),
         ["lock-claim"] = typeof(LockClaim),
@@ -47,6 +49,12 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         ["subscription"] = typeof(SubscriptionState),
     };
 
+    private static readonly Type LegacyJob = typeof(LegacyJobs).GetNestedType("JobRow", System.Reflection.BindingFlags.NonPublic)!;
+
+    /// <summary>What only the engine of 0.7.0 has needed.</summary>
+    private static readonly string[] UnneededOfJobs =
+        ["saga.job.key.next.by: String", "saga.job.key.run: Int64", "saga.job.place.isInLane: Boolean"];
+
     /// <summary>The releases whose rows are read without an upgrade.</summary>
     public static TheoryData<string> Releases => [.. Directory.GetDirectories(Recording.Folder)
         .Select(folder => Path.GetFileName(folder))
@@ -59,7 +67,7 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         var recorded = File.ReadAllLines(Path.Combine(Recording.Folder, release, "rows.txt"));
 
         Assert.NotEmpty(recorded);
-        Assert.Empty(recorded.Except(DescribeStates()));
+        Assert.Empty(recorded.Except(DescribeStates()).Except(Describe("saga.job", LegacyJob)).Except(UnneededOfJobs));
     }
 
     [Theory]
@@ -76,10 +84,10 @@ public sealed class StoredRowTests(SharedPostgres postgres)
         var pages = await Task.WhenAll(kinds.Select(kind => store.ListAsync(new RecordQuery { Kind = kind }, Cancel)));
 
         Assert.NotEmpty(pages);
-        Assert.All(pages.SelectMany(rows => rows), row =>
+        Assert.All(pages.SelectMany(rows => rows).Where(row => !row.Tags.Contains(LegacyJobs.Tag)), row =>
         {
-            var type = States[row.Key.Kind.Split('/')[0]];
-            var json = RowFormats.Unwrap(row, latestFormat: 6);
+            var type = WorkRows.IsJob(row) ? typeof(JobState) : States[row.Key.Kind.Split('/')[0]];
+            var json = RowFormats.Unwrap(row, latestFormat: 7);
             var written = RecordTypes.Write(JsonSerializer.Deserialize(json, type, StateJson.Options)!);
             Assert.Empty(JsonPattern.Differences(JsonNode.Parse(row.State), JsonNode.Parse(written)));
         });

@@ -26,9 +26,9 @@ export function Saga({ definition, id }) {
   const historyView = useData(refusal ? null : `${path}/history`, 2);
   const history = historyView.data?.items;
   const planned = useData(`${path}/plan`, 2);
-  const isJob = Boolean(saga?.jobStatus);
+  const isJob = Boolean(useData(view.problem ? `/v1/jobs/${encode(definition)}/${encode(id)}` : null, 2).data);
 
-  // Locks, schedules and events know a job only by its saga, and link to this page.
+  // Locks, schedules and events name a job as they name a saga, and link to this page.
   useEffect(() => {
     if (isJob) navigate(link('jobs', [definition, id]), { replace: true });
   }, [isJob]);

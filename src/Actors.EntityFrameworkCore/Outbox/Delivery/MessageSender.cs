@@ -1,14 +1,13 @@
 using Actors.Calls;
 using Actors.Commands;
 using Actors.Jobs;
-using Actors.Records;
 using Actors.Sagas;
 using Actors.Security;
 
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Makes the call of a message. Every call can be repeated.</summary>
-internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProvider time)
+internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, JobClient jobs, TimeProvider time)
 {
     /// <summary>Covers late calls, and clocks that differ.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromHours(1);
@@ -16,6 +15,7 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
     private static readonly TimeSpan SagaRetentionMin = TimeSpan.FromDays(1);
 
     private readonly SagaMessageSender _sagaMessages = new(sagas);
+    private readonly JobMessageSender _jobMessages = new(jobs);
 
     /// <summary>Returns null if the message has taken effect, now or earlier.</summary>
     internal async Task<Failure?> SendAsync(OutboxMessage message, CancellationToken cancellationToken)
@@ -39,10 +39,12 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
 
     private Task<Failure?> CallAsync(OutboxMessage message, CancellationToken cancellationToken) => message.Type switch
     {
-        MessageType.KeyedJob => _sagaMessages.EnqueueByKeyAsync(message, cancellationToken),
+        MessageType.KeyedJob => _jobMessages.EnqueueByKeyAsync(message, cancellationToken),
+        MessageType.CancelJob => _jobMessages.CancelAsync(message, cancellationToken),
+        _ when message.IsJob => _jobMessages.EnqueueAsync(message, cancellationToken),
         _ when message.IsStart => _sagaMessages.StartAsync(message, cancellationToken),
         MessageType.Signal or MessageType.DroppableSignal => _sagaMessages.SignalAsync(message, cancellationToken),
-        MessageType.Cancel or MessageType.DroppableCancel or MessageType.CancelJob => _sagaMessages.CancelAsync(message, cancellationToken),
+        MessageType.Cancel or MessageType.DroppableCancel => _sagaMessages.CancelAsync(message, cancellationToken),
         MessageType.Command => ExecuteAsync(message, cancellationToken),
         _ => Task.FromResult<Failure?>(Failure.OfLaterRelease),
     };
@@ -70,14 +72,8 @@ internal sealed class MessageSender(GrainCalls calls, SagaClient sagas, TimeProv
         if (age <= SagaRetentionMin) return false;
 
         // A saga is its own receipt. Jobs are not among the definitions.
-        if (message.IsJob) return age > await FindRetentionOfJobAsync(message, cancellationToken).ConfigureAwait(false);
+        if (message.IsJob) return age > await jobs.Calls.FindRetentionAsync(message.Definition, cancellationToken).ConfigureAwait(false);
         var definitions = await sagas.ListDefinitionsAsync(cancellationToken).ConfigureAwait(false);
         return definitions.Any(definition => definition.Plan.Definition == message.Definition && age > definition.Plan.Retention);
-    }
-
-    private Task<TimeSpan> FindRetentionOfJobAsync(OutboxMessage message, CancellationToken cancellationToken)
-    {
-        var classes = calls.Grain<IJobRetentionGrain>(GrainTypes.JobRetention, "0");
-        return calls.ReadAsync(attempt => classes.FindAsync(message.Definition, attempt), cancellationToken);
     }
 }

@@ -1,6 +1,4 @@
 using Actors.Records;
-using Actors.Sagas;
-using Actors.Sagas.Definitions;
 using Actors.Security;
 using Actors.Storage;
 using Orleans.Concurrency;
@@ -9,7 +7,7 @@ namespace Actors.Jobs;
 
 /// <summary>Owns the pause of one class of jobs. Silos read its row, and never ask this grain.</summary>
 [Reentrant, GrainType(GrainTypes.JobClass)]
-internal sealed class JobPauseGrain(SagaRegistry registry, JobSilos silos, StoreListings store)
+internal sealed class JobPauseGrain(JobClasses classes, JobSilos silos, StoreListings store)
     : RecordGrain<JobPauseState>(JobPauseState.Type), IJobPauseGrain
 {
     public async Task<Refusal?> PauseAsync(string? reason, CancellationToken cancellationToken)
@@ -43,11 +41,10 @@ internal sealed class JobPauseGrain(SagaRegistry registry, JobSilos silos, Store
     private async Task<Refusal?> RefuseUnknownAsync(CancellationToken cancellationToken)
     {
         var name = Key.Key;
-        if (registry.Jobs.Find(name) is not null) return null;
-        if (await silos.FindOtherAsync(name, cancellationToken) is not null) return null;
+        if (classes.Find(name) is not null) return null;
+        if (await silos.FindOthersAsync(name, cancellationToken) is [_, ..]) return null;
 
-        var jobs = new RecordQuery { Kind = SagaKeys.Kind(name), Tag = JobIndex.Tag, Limit = 1, EmptiesUndecryptable = true };
-        var found = await store.AskAsync(one => one.PageAsync(jobs, cancellationToken));
-        return found.Records.Count > 0 ? null : registry.Jobs.RefuseUnknown(name);
+        var kinds = await JobSearch.FindKindsAsync(store, cancellationToken);
+        return kinds.Contains(JobRules.KindOf(name)) ? null : classes.RefuseUnknown(name);
     }
 }

@@ -1,19 +1,18 @@
 using System.Collections.Concurrent;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Jobs;
 
 /// <summary>Knows which classes of jobs are paused. It reads a class's row on demand, and a reading serves for a second.</summary>
-internal sealed partial class JobPauses(StoreRecords records, StoreListings listings, ILogger<JobPauses> logger)
+internal sealed partial class JobPauses(
+    StoreRecords records, StoreListings listings, [FromKeyedServices(Clocks.Real)] TimeProvider realTime, ILogger<JobPauses> logger)
 {
-    private static readonly TimeProvider Clock = TimeProvider.System;
-
     /// <summary>How long one of several databases may take before it counts as down.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
-
-    private static readonly TimeSpan WarningPeriod = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, Watch> _classes = [];
 
@@ -23,7 +22,7 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
     /// <summary>Answers from a read that began at most <see cref="JobPause.ReadingLifetime"/> before this call. It never throws.</summary>
     internal Task<ClassMode> ReadAsync(string name)
     {
-        var watch = _classes.GetOrAdd(name, static _ => new Watch());
+        var watch = _classes.GetOrAdd(name, static (_, time) => new Watch(time), realTime);
         lock (watch.Lock)
         {
             if (watch.IsDown) return RetryInBackground(name, watch);
@@ -36,10 +35,10 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
         }
     }
 
-    private static bool Serves(Reading? reading, TimeSpan lifetime)
+    private bool Serves(Reading? reading, TimeSpan lifetime)
     {
         if (reading is null or { Mode: { IsCompleted: true, Result: ClassMode.Unknown } }) return false;
-        return Clock.GetElapsedTime(reading.StartedAt) < lifetime;
+        return realTime.GetElapsedTime(reading.StartedAt) < lifetime;
     }
 
     /// <summary>One database that is down must not stop the jobs in the others, so the last reading stays until it answers.</summary>
@@ -52,7 +51,7 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
 
     private void Begin(string name, Watch watch)
     {
-        var startedAt = Clock.GetTimestamp();
+        var startedAt = realTime.GetTimestamp();
         watch.Previous = watch.Newest;
         watch.Newest = new Reading(startedAt, Task.Run(() => AskStoreAsync(name, watch, startedAt)));
     }
@@ -64,7 +63,7 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
         {
             hasOtherDatabases = listings.HasSeveralDatabases;
             var reading = records.ReadAsync(RecordKey.Create(GrainTypes.JobClass, name), CancellationToken.None);
-            var row = await reading.WaitAsync(hasOtherDatabases ? Patience : Timeout.InfiniteTimeSpan, Clock).ConfigureAwait(false);
+            var row = await reading.WaitAsync(hasOtherDatabases ? Patience : Timeout.InfiniteTimeSpan, realTime).ConfigureAwait(false);
             var mode = row.Record is null ? ClassMode.Running : ClassMode.Paused;
             watch.Note(mode, startedAt);
             return mode;
@@ -91,11 +90,11 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
     private sealed record Reading(long StartedAt, Task<ClassMode> Mode);
 
     /// <summary>The reads of one class.</summary>
-    private sealed class Watch
+    private sealed class Watch(TimeProvider time)
     {
+        private readonly LogThrottle _warnings = new(time);
         private volatile ClassMode _last;
         private long _lastStartedAt = long.MinValue;
-        private long? _warnedAt;
 
         internal Lock Lock { get; } = new();
 
@@ -130,12 +129,7 @@ internal sealed partial class JobPauses(StoreRecords records, StoreListings list
 
         internal bool TryWarn()
         {
-            lock (Lock)
-            {
-                if (_warnedAt is { } last && Clock.GetElapsedTime(last) < WarningPeriod) return false;
-                _warnedAt = Clock.GetTimestamp();
-                return true;
-            }
+            lock (Lock) return _warnings.TryPass();
         }
     }
 }

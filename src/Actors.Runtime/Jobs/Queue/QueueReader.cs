@@ -1,97 +1,78 @@
-using Actors.Records;
+using System.Collections.Immutable;
 using Actors.Storage;
-using Actors.Storage.Queries;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Jobs;
 
-/// <summary>Reads the front of the queue from all databases that answer. Use it only on the scheduler of the queue's grain.</summary>
-internal sealed partial class QueueReader(StoreListings store, ILogger logger)
+/// <summary>
+/// Sends the scans of the cursors, with one statement for each database. A slow database delays only its own jobs, because its answer
+/// serves a later request. Use it only on the scheduler of the queue's grain.
+/// </summary>
+internal sealed partial class QueueReader(StoreListings store, TimeProvider time, ILogger logger)
 {
-    private const int PageMax = 5_000;
+    /// <summary>How long a request waits for one of several databases.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
 
-    private static readonly TimeProvider Time = TimeProvider.System;
+    /// <summary>How long a database is left alone after a failure.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long one of several databases may take, and how long it is left out after a failure.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private readonly HashSet<int> _slow = [];
+    private readonly LogThrottle _warnings = new(time);
 
-    /// <summary>How long a backlog is read from its last front. PostgreSQL walks over the removed entries until a vacuum.</summary>
-    private static readonly TimeSpan FrontKept = TimeSpan.FromMilliseconds(250);
-
-    private readonly Dictionary<string, (DateTimeOffset At, long FoundAt)> _fronts = [];
-    private readonly Dictionary<int, Task> _failing = [];
-
-    /// <summary>Returns the oldest jobs of each class whose time has come.</summary>
-    internal async Task<List<QueuePage>> ReadOldestAsync(List<(JobDemand Demand, int Limit)> classes, CancellationToken cancellationToken)
+    /// <summary>Reads what the classes of a request need. Returns the databases whose jobs that request may get.</summary>
+    internal async Task<List<int>> ReadAsync(List<(ClassQueue Queue, JobDemand Demand)> classes, ImmutableArray<int> failing)
     {
-        var fronts = classes.ConvertAll(one => FrontOf(one.Demand.Name));
-        List<EntryScan> scans =
-            [.. classes.Select((one, i) => QueueEntries.Oldest(one.Demand.Name, fronts[i], Math.Min(one.Limit, PageMax)))];
-        var parts = await AskAllAsync((scanner, share) => scanner.ScanAsync(scans, share, cancellationToken));
+        List<int> owners = [.. store.Queue.Owners];
+        var databases = owners.FindAll(database => !failing.Contains(database));
+        var readings = databases.ConvertAll(database => (Database: database, Reading: ReadOneAsync(database, classes)));
 
-        List<QueuePage> pages = [];
-        foreach (var (index, (demand, _)) in classes.Index())
+        // With one database, no job can run before its answer.
+        var patience = owners.Count == 1 ? Timeout.InfiniteTimeSpan : Patience;
+        var awaited = readings.Where(one => owners.Count == 1 || !_slow.Contains(one.Database)).Select(one => one.Reading);
+        await Task.WhenAll(awaited).WaitAsync(patience, time).ConfigureAwait(Waits.Quiet);
+        return databases;
+    }
+
+    private async Task ReadOneAsync(int database, List<(ClassQueue Queue, JobDemand Demand)> classes)
+    {
+        List<(QueueCursor Cursor, List<QueueScan> Scans)> parts = [];
+        foreach (var (queue, demand) in classes)
         {
-            var found = parts.SelectMany(part => part[index]).Select(entry => QueueEntries.ReadOldest(demand.Name, entry));
-            List<QueuedJob> jobs = [.. found.Where(job => job.IsDue).OrderBy(job => job.At).Take(scans[index].Limit)];
-            var page = new QueuePage(jobs, HasMore: jobs.Count == scans[index].Limit, MayLackOlder: fronts[index] is not null);
-            NoteFront(demand, page);
-            pages.Add(page);
+            var cursor = queue.CursorOf(database);
+            if (!cursor.IsReading && cursor.Begin(demand, queue.Lanes) is [_, ..] scans) parts.Add((cursor, scans));
         }
 
-        return pages;
+        if (parts.Count == 0) return;
+        var started = time.GetTimestamp();
+        var answer = await TryScanAsync(database, [.. parts.SelectMany(part => part.Scans)]);
+        var took = time.GetElapsedTime(started);
+        if (took > Patience) _slow.Add(database);
+        else _slow.Remove(database);
+
+        var first = 0;
+        foreach (var (cursor, scans) in parts)
+        {
+            if (answer is null) cursor.End([], now: default, TimeSpan.Zero);
+            else cursor.End([.. scans.Zip(answer.Found.Skip(first))], answer.Now, took);
+            first += scans.Count;
+        }
     }
 
-    /// <summary>Returns the answer of each database that has answered.</summary>
-    internal async Task<List<T>> AskAllAsync<T>(Func<IEntryScanner, UnitSet, Task<T>> scan)
-        where T : class
-    {
-        var entries = store.Entries;
-        List<int> owners = [.. entries.Owners];
-        if (owners is [var only]) return [await store.AskAsync(_ => entries.ScanAsync(only, scan))];
-
-        var sound = owners.Where(database => _failing.GetValueOrDefault(database) is not { IsCompleted: false });
-        var answers = await Task.WhenAll(sound.Select(database => TryAsync(database, entries.ScanAsync(database, scan))));
-        return [.. answers.OfType<T>()];
-    }
-
-    private DateTimeOffset? FrontOf(string name)
-        => _fronts.TryGetValue(name, out var front) && Time.GetElapsedTime(front.FoundAt) < FrontKept ? front.At : null;
-
-    private void NoteFront(JobDemand demand, QueuePage page)
-    {
-        // A job that has got its lock comes back before the front, and others wait for it.
-        if (!page.HasMore || demand.HoldPermits is not null) _fronts.Remove(demand.Name);
-        else if (!page.MayLackOlder) _fronts[demand.Name] = (page.Jobs[0].At, Time.GetTimestamp());
-    }
-
-    private async Task<T?> TryAsync<T>(int database, Task<T> scanning)
-        where T : class
+    /// <summary>Returns null, after a rest, if the scan has failed.</summary>
+    private async Task<QueueAnswer?> TryScanAsync(int database, List<QueueScan> scans)
     {
         try
         {
-            return await scanning.WaitAsync(Patience, Time);
+            return await store.Queue.ScanAsync(database, scans, CancellationToken.None);
         }
         catch (Exception exception)
         {
-            if (exception is not LayoutChangedException) LogLeftOut(database + 1, exception.Message);
-            _failing[database] = RestAsync(scanning);
+            if (exception is not LayoutChangedException && _warnings.TryPass()) LogLeftOut(database + 1, exception.Message);
+            await Task.Delay(Rest, time);
             return null;
-        }
-
-        static async Task RestAsync(Task scanning)
-        {
-            await scanning.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Task.Delay(Patience, Time).ConfigureAwait(false);
         }
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The jobs in database {Database} wait, because it has not answered: {Fault}")]
     private partial void LogLeftOut(int database, string fault);
 }
-
-/// <summary>The oldest jobs of a class whose time has come.</summary>
-/// <param name="Jobs">The jobs, in order.</param>
-/// <param name="HasMore">Whether more may follow.</param>
-/// <param name="MayLackOlder">Whether the page begins at the last front, so that a job which was put back since is missing.</param>
-internal sealed record QueuePage(List<QueuedJob> Jobs, bool HasMore, bool MayLackOlder);

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
+using Actors.Attempts;
 using Actors.Hosting;
-using Actors.Sagas;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Jobs;

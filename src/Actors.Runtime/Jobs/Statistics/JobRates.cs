@@ -1,5 +1,3 @@
-using Actors.Sagas;
-
 namespace Actors.Jobs;
 
 /// <summary>Counts the jobs that succeed or fail on this silo, for each minute of the last hour.</summary>
@@ -15,16 +13,15 @@ internal sealed class JobRates(TimeProvider time)
     internal static long MinuteOf(TimeProvider clock) => clock.GetUtcNow().ToUnixTimeSeconds() / 60;
 
     /// <summary>Counts a job if a write that is durable has made it succeed or fail.</summary>
-    internal void Note(SagaState? before, SagaState? after)
+    internal void Note(string name, JobStatus outcome)
     {
-        if (before is null || after is null || before.Status == after.Status) return;
-        if (after.Status is not (SagaStatus.Completed or SagaStatus.Stuck)) return;
+        if (outcome is not (JobStatus.Succeeded or JobStatus.Failed)) return;
 
-        var key = (after.Definition, MinuteOf(time));
+        var key = (name, MinuteOf(time));
         lock (_lock)
         {
             var (succeeded, failed) = _counts.GetValueOrDefault(key);
-            _counts[key] = after.Status == SagaStatus.Completed ? (succeeded + 1, failed) : (succeeded, failed + 1);
+            _counts[key] = outcome == JobStatus.Succeeded ? (succeeded + 1, failed) : (succeeded, failed + 1);
         }
     }
 

@@ -19,7 +19,6 @@ internal static class JobFindings
         foreach (var pause in pauses) yield return Of(pause, waiting.GetValueOrDefault(pause.Name));
         foreach (var jobs in behind) yield return OfBehind(jobs);
         foreach (var jobs in overview.StrandedSagas.Where(jobs => jobs.IsJob)) yield return Of(jobs);
-        foreach (var jobs in reading.PausedSagas.Where(jobs => jobs.IsJob)) yield return Of(jobs);
         foreach (var jobs in overview.SagaProblems.Where(jobs => jobs.IsJob))
         {
             // A pause writes no job, so their rows still name the limit or the error that they last waited for.
@@ -66,16 +65,6 @@ internal static class JobFindings
         HasMore = jobs.HasMore,
     };
 
-    /// <summary>Single jobs are paused and resumed with the actions of sagas.</summary>
-    private static Finding Of(PausedSagas jobs) => new(
-        JobsPaused,
-        new FindingSubject(SubjectKind.Job, jobs.Definition, jobs.Id) { Filter = Scheduled },
-        jobs.Count == 1 ? $"A job {jobs.Definition} is paused" : $"Some jobs {jobs.Definition} are paused",
-        $"To continue one: {Shell.Command("actors saga resume", jobs.Definition, jobs.Id)}")
-    {
-        Count = jobs.Count,
-    };
-
     private static Finding OfFailed(SagaProblem jobs)
     {
         var retry = $"actors job retry-all --name {Shell.Word(jobs.Definition)} --code {Shell.Word(jobs.Error.Code)}";
@@ -83,7 +72,7 @@ internal static class JobFindings
         {
             SagaErrorCodes.Restored => $"Check whether they have run, and cancel those that have. Then: {retry}",
             SagaErrorCodes.DoubtExpired
-                => $"Check whether they have run. Cancel them, and enqueue new ones if not. See one: {Show(jobs.Definition, jobs.Id)}",
+                => $"Check whether they have run. Cancel those that have, and retry the others. See one: {Show(jobs.Definition, jobs.Id)}",
             SagaErrorCodes.Timeout => $"Cancel those that have finished, and raise the job's Timeout. Then: {retry}",
             _ => $"Fix the cause, then: {retry}",
         };

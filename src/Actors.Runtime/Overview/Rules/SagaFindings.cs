@@ -14,7 +14,7 @@ internal static class SagaFindings
         var overview = reading.Overview;
         foreach (var sagas in overview.SagaProblems.Where(sagas => !sagas.IsJob)) yield return Of(sagas, overview.At);
         foreach (var sagas in overview.StrandedSagas.Where(sagas => !sagas.IsJob)) yield return Of(sagas);
-        foreach (var sagas in reading.PausedSagas.Where(sagas => !sagas.IsJob)) yield return Of(sagas);
+        foreach (var sagas in reading.PausedSagas) yield return Of(sagas);
 
         // A saga keeps its tag until it is deleted, so this is only a warning.
         if (overview.SagasWithGuessedRefusal == 0) yield break;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Actors.Records;
 
 namespace Actors.Sagas.Definitions;
 

@@ -13,6 +13,7 @@ internal sealed class SagaDefinitionGrain(
     SagaRegistry registry,
     SagaCatalog catalog,
     ICommandTargets targets,
+    IGrainlessRecords grainless,
     OutboundCaller caller)
     : RecordGrain<SagaDefinitionState>(SagaDefinitionState.Type), ISagaDefinitionGrain
 {
@@ -20,6 +21,11 @@ internal sealed class SagaDefinitionGrain(
     {
         if (version < 1) return Refuse(ActorsErrorCode.InvalidRequest, $"The version is {version}. Use 1 or more.");
         if (registry.Names.Contains(Key.Key)) return Refuse(ActorsErrorCode.SagaDefinitionConflict, $"'{Key.Key}' is the name of a saga class. Use another name.");
+        if (grainless.Reserves(SagaKeys.Kind(Key.Key)))
+        {
+            return Refuse(ActorsErrorCode.SagaDefinitionConflict, $"'{Key.Key}' is the name of a registered class. Use another name.");
+        }
+
         try
         {
             var blueprint = catalog.Read(Key.Key, version, document);

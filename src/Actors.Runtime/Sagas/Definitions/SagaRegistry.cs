@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 using Actors.Contracts;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Checks;
 using Microsoft.Extensions.Logging;
@@ -24,14 +23,12 @@ internal sealed partial class SagaRegistry
     /// <param name="missing">Checks the targets of their steps. Null: they are not checked.</param>
     /// <param name="logger">Gets the exceptions of their code. Null: only their messages are kept.</param>
     /// <param name="shortensOutages">See <see cref="ShortOutages"/>.</param>
-    /// <param name="jobs">The job classes. Null: none.</param>
     public SagaRegistry(
         IEnumerable<SagaDefinitionType> definitions,
         SagaActivator? activator = null,
         MissingTargets? missing = null,
         ILogger? logger = null,
-        bool shortensOutages = false,
-        IEnumerable<JobRegistration>? jobs = null)
+        bool shortensOutages = false)
     {
         _shortensOutages = shortensOutages;
         _logger = logger ?? NullLogger.Instance;
@@ -44,16 +41,10 @@ internal sealed partial class SagaRegistry
         Warnings = [.. findings.Where(finding => !finding.IsFault).Select(finding => finding.Text), .. absent, .. ExplainMissingChildren()];
         Names = [.. _definitions.Keys.Select(key => key.Name).Distinct().Order(StringComparer.Ordinal)];
 
-        // Jobs come after the checks of steps, which they need none of.
-        Jobs = new JobClasses(jobs ?? [], Names, shortensOutages);
-        Faults = Faults.AddRange(Jobs.Faults);
         _descriptions = new(() => [.. _definitions.Values
-            .Where(entry => Names.Contains(entry.Blueprint.Plan.Definition))
             .OrderBy(entry => entry.Blueprint.Plan.Definition, StringComparer.Ordinal).ThenByDescending(entry => entry.Blueprint.Plan.Version)
             .Select(entry => Describe(entry.Class, entry.Blueprint))]);
-        foreach (var job in Jobs.All) _definitions.Add((job.Name, job.Blueprint.Plan.Version), (job.Class, job.Blueprint));
-        var blueprints = _definitions.Values.Concat(_superseded.Values).Select(entry => entry.Blueprint);
-        Faults = Faults.AddRange(SharedRateLimits.FindConflicts(blueprints));
+        Faults = Faults.AddRange(SharedRateLimits.FindConflicts(RateLimits));
         Classes = [.. Plans.Select(entry => new SagaVersion(entry.Plan.Definition, entry.Plan.Version, entry.Plan.Hash))];
         RecordType = SagaState.Type with { FindBreach = change => SagaInvariants.FindViolation(change, PlanOf(change.Before.State)) };
     }
@@ -67,10 +58,8 @@ internal sealed partial class SagaRegistry
     /// <summary>Probable mistakes with which a saga can still work. They are logged when the silo starts.</summary>
     internal ImmutableArray<string> Warnings { get; }
 
-    /// <summary>The names of the saga classes, without jobs.</summary>
+    /// <summary>The names of the saga classes.</summary>
     internal ImmutableArray<string> Names { get; }
-
-    internal JobClasses Jobs { get; }
 
     /// <summary>The versions of the classes, also of superseded ones.</summary>
     internal ImmutableArray<SagaVersion> Classes { get; }
@@ -81,6 +70,10 @@ internal sealed partial class SagaRegistry
     /// <summary>The definition classes with their steps.</summary>
     internal IEnumerable<(Type Class, SagaPlan Plan)> Plans
         => _definitions.Values.Concat(_superseded.Values).Select(entry => (entry.Class, entry.Blueprint.Plan));
+
+    /// <summary>The rate limits of the classes, each with the name of its definition.</summary>
+    internal IEnumerable<(StepRateLimit Limit, string Definition)> RateLimits => _definitions.Values.Concat(_superseded.Values)
+        .SelectMany(entry => entry.Blueprint.RateLimits.Select(limit => (limit, entry.Blueprint.Plan.Definition)));
 
     /// <summary>The definitions with the schemas of their inputs, by name, the newest version first.</summary>
     internal ImmutableArray<SagaDefinitionDescription> Descriptions => _descriptions.Value;
@@ -122,13 +115,7 @@ internal sealed partial class SagaRegistry
     /// <inheritdoc cref="ExplainMissing(SagaState)"/>
     internal CallOutcome.Failed ExplainMissing(SagaVersion needed)
     {
-        var (name, version, hash) = needed;
-        if (hash == JobPlan.Hash)
-        {
-            var noClass = $"This build has no class for the job '{name}'. The job runs when a build that has one is deployed.";
-            return new CallOutcome.Failed(FailureKind.NeedsBuild, SagaErrorCodes.DefinitionMissing, noClass);
-        }
-
+        var (name, version, _) = needed;
         if (Find(name, version) is null)
         {
             var missing = $"This build does not have version {version} of '{name}'. "

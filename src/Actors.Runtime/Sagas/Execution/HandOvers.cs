@@ -11,10 +11,10 @@ internal sealed class HandOvers(SagaCommitter committer, StepDrain? drain, SagaL
 {
     private bool _isFinal;
 
-    /// <summary>Moves a due saga on instead of taking it over, if this silo stops. A job's take-over puts it into the queue.</summary>
-    internal bool TryLeaveToOthers(SagaState saga)
+    /// <summary>Moves a due saga on instead of taking it over, if this silo stops.</summary>
+    internal bool TryLeaveToOthers()
     {
-        if (saga.Rules.WaitsInQueue || drain is not { HoldsBack: true }) return false;
+        if (drain is not { HoldsBack: true }) return false;
         drain.MoveOn();
         return true;
     }
@@ -37,12 +37,7 @@ internal sealed class HandOvers(SagaCommitter committer, StepDrain? drain, SagaL
     /// <summary>Reports the calls that the driver has stopped waiting for. If the silo stops, it also hands the saga over.</summary>
     internal async Task AfterInterruptionAsync()
     {
-        if (drain is null || committer.Saga is not { } saga) return;
-        if (!drain.HasInterrupted)
-        {
-            if (drain.HasInterruptedCalls && saga.Job is not null) log.LostActivation(saga);
-            return;
-        }
+        if (drain is not { HasInterrupted: true } || committer.Saga is not { } saga) return;
 
         if (drain.HasInterruptedCalls) log.CutOff(saga);
         var mayStillRun = await drain.WaitForInterruptedAsync();

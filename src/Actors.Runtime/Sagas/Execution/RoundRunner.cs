@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas.Targets;
 using Actors.Storage;
@@ -13,8 +13,6 @@ namespace Actors.Sagas;
 internal sealed class RoundRunner(
     RecordKey key, SagaCommitter committer, ISagaHost host, StepSender sender, SagaLog log, LegacyStepReceipts legacyReceipts)
 {
-    private static readonly TimeSpan LockPause = TimeSpan.FromSeconds(1);
-
     private readonly SagaCalls _calls = new(sender, legacyReceipts);
 
     /// <summary>
@@ -45,6 +43,14 @@ internal sealed class RoundRunner(
         return failures.Length == 0 ? results : results.Append(failures);
     }
 
+    private static CallResult ResultOf(CallOutcome outcome) => outcome switch
+    {
+        CallOutcome.Failed failed when failed.Kind.MayHaveRun() => CallResult.InDoubt,
+        CallOutcome.Failed failed when failed.Kind.IsFinal() => CallResult.Refused,
+        CallOutcome.Failed => CallResult.Retryable,
+        _ => CallResult.Done,
+    };
+
     /// <summary>Takes one step towards a lock that the round needs: stores the claim, or sends the stored claim to the lock.</summary>
     private async Task<MachineReply> AcquireAsync(StepCall call, SagaPlanStep step, CancellationToken stopping)
     {
@@ -66,12 +72,6 @@ internal sealed class RoundRunner(
 
         // The time is from before the claim was sent, so a grant within the timeout always wins.
         var failure = ((ClaimOutcome.NotGranted)outcome).Failure;
-        if (call.Blueprint.Plan.Rules.WaitsInQueue && failure.Kind == FailureKind.Transient)
-        {
-            // The method was not called, so a lock that does not answer uses no attempt.
-            failure = StepFailures.Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, failure.Detail) with { RetryAfter = LockPause };
-        }
-
         var isOver = SagaHolds.EndOfWait(call.State, call.Blueprint.Plan, committer.Image.Epoch) <= call.Now;
         return await FailAllAsync(call, isOver && !failure.Kind.IsFinal() ? ClaimCalls.TimedOut(step, claim) : failure);
     }
@@ -92,8 +92,7 @@ internal sealed class RoundRunner(
 
     private async Task<MachineReply> SendAsync(StepCall first, CancellationToken stopping)
     {
-        var progress = first.State.Job is null ? null : new ProgressWriter(committer, log, stopping);
-        var calls = await PrepareAsync(progress is null ? first : first with { OnProgress = progress.Report });
+        var calls = await PrepareAsync(first);
         var batch = first.Attempt.Item is null ? null : new BatchReplies(first.State.BytesLeft());
         List<Task<FinishedAttempt>> attempts = new(calls.Count);
         FinishedAttempt[] finished;
@@ -109,7 +108,6 @@ internal sealed class RoundRunner(
 
         try
         {
-            if (progress is not null) await progress.CloseAsync();
             return await StoreAsync(first, batch is null ? finished : Array.ConvertAll(finished, one => one.WithResultFrom(batch)));
         }
         catch (RecordFaultException exception) when (sender.Drain is { IsInRound: true })
@@ -166,7 +164,7 @@ internal sealed class RoundRunner(
         stopping.ThrowIfCancellationRequested();
 
         SagaTrace.End(span, outcome);
-        SagaInstruments.Called(saga.Definition, outcome, sender.Time.GetElapsedTime(started));
+        SagaInstruments.Called(saga.Definition, ResultOf(outcome), sender.Time.GetElapsedTime(started));
         var isPostponed = outcome is CallOutcome.Failed { Notifier: null } failed && !failed.Kind.IsFinal();
         if (isPostponed) SagaInstruments.Postponed(saga.Definition, committer.Now.Utc - saga.UpdatedAt);
 
@@ -233,18 +231,11 @@ internal sealed class RoundRunner(
     {
         try
         {
-            return await committer.CommitAsync(context => DecideForRun(context with { KnownPlan = call.Blueprint.Plan }));
+            return await committer.CommitAsync(context => decide(context with { KnownPlan = call.Blueprint.Plan }));
         }
         catch (RecordTooLargeException exception)
         {
             return await committer.CommitAsync(context => SagaMachine.StopTooLarge(context, call.Step.Name, exception.Message));
-        }
-
-        // An operator can end the run of a key while its method goes on. That method's outcome says nothing about the next run.
-        SagaDecision DecideForRun(DecisionContext context)
-        {
-            var isOtherRun = context.Saga is { Job.Key: not null } job && job.Start != call.State.Start;
-            return isOtherRun ? context.Ignore() : decide(context);
         }
     }
 

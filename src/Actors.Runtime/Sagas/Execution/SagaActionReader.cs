@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Actors.Attempts;
 using Actors.Commands;
-using Actors.Contracts;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
@@ -18,7 +18,7 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
         if (blueprint is null) return (action, null);
         if (action.Input is { } edited)
         {
-            var (whole, unmatched) = KeepSecrets(saga, edited);
+            var (whole, unmatched) = saga is null ? (edited, null) : WorkInputs.KeepSecrets(saga.Input.Text, edited);
             if (unmatched is not null) return (action, unmatched);
 
             var (input, refusal) = blueprint.ReadInput(id, whole);
@@ -51,26 +51,6 @@ internal sealed class SagaActionReader(string id, SagaBlueprint? blueprint, ICom
 
         if (CommandOf(step, saga) is { } command) result = MarkAsReply(command, result, saga);
         return (action with { Result = blueprint.MarkResult(step, result) }, null);
-    }
-
-    /// <summary>Returns an edited input with the stored secrets that it still hides, or why one of them cannot be found.</summary>
-    private static (string Input, Refusal? Refusal) KeepSecrets(SagaState? saga, string edited)
-    {
-        if (saga is null || edited.Length > SagaRules.InputLengthMax) return (edited, null);
-        if (!saga.Input.Text.Contains(SecretJson.Member, StringComparison.Ordinal)) return (edited, null);
-        if (!edited.Contains(SecretJson.Hidden, StringComparison.Ordinal)) return (edited, null);
-        try
-        {
-            var stored = JsonElement.Parse(RequestJson.WithoutList(saga.Input.Text), ReplySecrets.AnyDepth);
-            var whole = KeptSecrets.Restore(stored, JsonElement.Parse(edited), out var unmatched);
-            if (unmatched is null) return (whole.GetRawText(), null);
-            return (edited, new Refusal(ActorsErrorCode.InvalidRequest, KeptSecrets.Explain($"the one at {unmatched}")));
-        }
-        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
-        {
-            // The text is no JSON, or has half a character. The reader of inputs says where.
-            return (edited, null);
-        }
     }
 
     /// <summary>The result of a wait for several signals is an object with one member: a signal's name with its payload.</summary>

@@ -54,8 +54,7 @@ internal static class SagaActionReceipts
 
     private static MachineReply RefuseReuse(SagaCommitter committer, ActOnSaga action)
     {
-        var noun = committer.Saga?.Noun ?? "saga";
-        var detail = $"The request id '{action.RequestId}' was already used for another action on this {noun}. Use a new id.";
+        var detail = $"The request id '{action.RequestId}' was already used for another action on this saga. Use a new id.";
         return SagaDecisions.Refuse(committer.Image, new Refusal(ActorsErrorCode.RequestIdReused, detail)).Reply;
     }
 }

@@ -1,5 +1,4 @@
 using Actors.Erasure;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
@@ -27,9 +26,6 @@ internal sealed class SagaCommitter(
     /// <summary>Tells each decision which requests have left.</summary>
     internal OpenRound Round { get; } = new(() => cell.Image);
 
-    /// <summary>Completes each decision about a job; null for other sagas.</summary>
-    internal JobTurn? Turn { get; set; }
-
     /// <summary>Applies a decision at once, and replies when it is durable.</summary>
     /// <param name="decide">A pure function. It runs again if an earlier decision is dropped.</param>
     /// <param name="request">Gives the decision a receipt, so that a repeat of the request is not applied again. Can be null.</param>
@@ -37,31 +33,18 @@ internal sealed class SagaCommitter(
     /// <exception cref="RecordTooLargeException">The row would be too large. Nothing was written.</exception>
     internal async Task<MachineReply> CommitAsync(Func<DecisionContext, SagaDecision> decide, RequestIdentity<MachineReply>? request = null)
     {
-        MachineReply? reply = null;
-        SagaState? before = null;
-        try
-        {
-            reply = await cell.ExecuteAsync(DecideOn, request);
-            if (reply.HasWritten) Turn?.OnWritten(before, reply.FormerRun ?? reply.Image.State);
-        }
-        finally
-        {
-            if (request is not null || reply is not { HasWritten: false }) Turn?.OnDecided(Saga, Now.Utc);
-        }
-
+        var reply = await cell.ExecuteAsync(DecideOn, request);
         if (reply.FailedLocalStep is { Failure.Exception: not null } failed && registry.PlanOf(reply.Image.State) is { } plan)
         {
             log.AttemptFailed(plan, failed, reply.Image.State);
         }
 
-        if (reply.FormerRun is { } former) ReportNextRun(before!, former);
         return reply;
 
         SagaDecision DecideOn(RecordImage<SagaState> image, Moment now)
         {
-            before = image.State;
             var decision = Decide(image, now, decide);
-            return decision.Writes ? SagaFacets.NoteStatus(before, decision, now) : decision;
+            return decision.Writes ? SagaFacets.NoteStatus(image.State, decision, now) : decision;
         }
     }
 
@@ -95,27 +78,11 @@ internal sealed class SagaCommitter(
     {
         if (decision.Events.IsDefaultOrEmpty) return decision;
 
-        // The events of two runs are in this write. Only the last one, the start, belongs to the new run.
-        var ofFormerRun = decision.Reply.FormerRun is null ? 0 : decision.Events.Length - 1;
-        return decision with { Events = [.. decision.Events.Select(WithContextOfRun)] };
-
-        RecordEvent WithContextOfRun(RecordEvent one, int index)
-        {
-            var run = index < ofFormerRun ? decision.Reply.FormerRun : decision.Next;
-            return one with { Metadata = new Metadata(one.Metadata?.Trace, run?.Metadata?.Context) };
-        }
+        var context = decision.Next?.Metadata?.Context;
+        return decision with { Events = [.. decision.Events.Select(one => one with { Metadata = new(one.Metadata?.Trace, context) })] };
     }
 
-    /// <summary>Counts and logs the run of a key that another has followed. No driver sees how it has stopped.</summary>
-    private void ReportNextRun(SagaState before, SagaState former)
-    {
-        SagaInstruments.Started(former.Definition);
-        var hasStoppedNow = former.Status != before.Status && !former.Phase().ContinuesByItself();
-        if (hasStoppedNow) SagaInstruments.Stopped(former.Definition, former.Status);
-        if (!former.IsFinal()) log.Superseded(former);
-    }
-
-    /// <summary>Notices a restore, makes the decision, queues a job, runs the local steps that follow, and adds fingerprints.</summary>
+    /// <summary>Notices a restore, makes the decision, runs the local steps that follow, and adds fingerprints.</summary>
     private SagaDecision Decide(RecordImage<SagaState> image, Moment now, Func<DecisionContext, SagaDecision> decide)
     {
         var plan = registry.PlanOf(image.State);
@@ -127,8 +94,6 @@ internal sealed class SagaCommitter(
         if (!decision.Writes) return decision;
 
         decision = decision with { Reply = decision.Reply with { HasWritten = true } };
-        decision = KeyRuns.Advance(context, decision);
-        decision = KeyRuns.NoteBegin(Turn?.Complete(context, decision) ?? decision);
         if (decision.Next is not { } next || registry.BlueprintOf(next) is not { } blueprint) return WithContext(decision);
 
         decision = WithContext(LocalSteps.AddTo(key.Key, blueprint, context, decision));

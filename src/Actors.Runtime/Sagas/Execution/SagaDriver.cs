@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Actors.Attempts;
 using Actors.Erasure;
-using Actors.Jobs;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
@@ -30,8 +30,8 @@ internal sealed class SagaDriver(
     private readonly HandOvers _handOvers = new(committer, sender.Drain, log);
     private readonly SuspectTurn _suspect = new(committer, sender.Limits?.Suspects);
     private readonly CancellationTokenSource _stopping = new();
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _run = Task.CompletedTask;
     private TaskCompletionSource? _budgeted;
     private CancellationTokenSource? _delay;
@@ -42,15 +42,10 @@ internal sealed class SagaDriver(
 
     internal Task Running => _run;
 
-    private StepDrain? Drain => sender.Drain;
+    /// <summary>Completes when this activation sees that the saga has ended.</summary>
+    internal Task Ended => _ended.Task;
 
-    /// <summary>Completes when this activation sees that the saga has ended. A job with a key can end more than once.</summary>
-    internal Task NextEnd()
-    {
-        var hasNewRun = _ended.Task.IsCompleted && committer.Saga?.IsFinal() is false;
-        if (hasNewRun) _ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return _ended.Task;
-    }
+    private StepDrain? Drain => sender.Drain;
 
     /// <summary>Begins to execute the saga, or reacts to a change if it already does. Call it after the write of the change.</summary>
     /// <param name="isBackground">Whether a sweeper has woken the saga, and nothing else limits how many of them run.</param>
@@ -109,11 +104,10 @@ internal sealed class SagaDriver(
             var saga = committer.Saga;
             await (saga.Phase() switch
             {
-                SagaPhase.Stuck when saga!.Job?.Key?.Next is not null => committer.CommitAsync(KeyRuns.Wake),
                 SagaPhase.Absent or SagaPhase.Stuck => Task.CompletedTask,
                 SagaPhase.Ended => ExpireAsync(saga!),
                 _ when !_run.IsCompleted && !saga!.IsLate(committer.Now) => committer.CommitAsync(SagaMachine.Renew),
-                _ when _run.IsCompleted && _handOvers.TryLeaveToOthers(saga!) => Task.CompletedTask,
+                _ when _run.IsCompleted && _handOvers.TryLeaveToOthers() => Task.CompletedTask,
                 _ => TakeOverAsync(saga!),
             });
         }
@@ -130,7 +124,7 @@ internal sealed class SagaDriver(
     /// <summary>Continues or moves a saga that was handed over, or whose process is dead, because a caller now waits for it.</summary>
     internal async Task WakeForCallerAsync()
     {
-        if (committer.Now.IsPaused || committer.Saga is not { Rules.WaitsInQueue: false } saga) return;
+        if (committer.Now.IsPaused || committer.Saga is not { } saga) return;
 
         var isHandedOver = saga.Phase() == SagaPhase.HandedOver;
         if (isHandedOver && Drain is { HasBegun: true })
@@ -211,7 +205,7 @@ internal sealed class SagaDriver(
         var phase = reply.Image.State.Phase();
         _ = duties?.RunAsync();
         if (phase == SagaPhase.Stuck) OnStopped(reply.Image.State!);
-        else if (reply.Action is not SagaAction.None || phase == SagaPhase.Ended) Drive(isBackground: !plan.Rules.WaitsInQueue);
+        else if (reply.Action is not SagaAction.None || phase == SagaPhase.Ended) Drive(isBackground: true);
     }
 
     /// <summary>Leaves a saga whose steps this build lacks to a silo with another build.</summary>
@@ -225,7 +219,7 @@ internal sealed class SagaDriver(
     /// <summary>Ends the activation. The next one can be on a silo whose build can execute the saga.</summary>
     private async Task LeaveAsync(CallOutcome.Failed why)
     {
-        log.Waiting(committer.Saga, why);
+        log.Waiting(why);
 
         // Every activation of this build ends here, so none would be left to release a lock.
         if (duties is not null) await duties.RunAsync();
@@ -237,7 +231,6 @@ internal sealed class SagaDriver(
         // The saga's further steps are its own work, and not that of the caller who has started or retried it.
         default(CalledBy).Enter();
         SagaTrace.Leave();
-        committer.Turn?.OnDriverStarted();
         try
         {
             do
@@ -274,7 +267,6 @@ internal sealed class SagaDriver(
         {
             _suspect.Leave();
             Drain?.EndRound(duties?.Running);
-            _ = committer.Turn?.OnDriverStoppedAsync(duties?.Running ?? Task.CompletedTask, () => committer.Saga);
         }
     }
 
@@ -370,7 +362,6 @@ internal sealed class SagaDriver(
         _reportedVersion = saga.Version;
         SagaInstruments.Stopped(saga.Definition, saga.Status);
         if (phase == SagaPhase.Stuck) log.Stuck(saga);
-        if (phase == SagaPhase.Ended) log.Ended(saga);
     }
 
     private void CompleteIfEnded(SagaState? saga)

@@ -1,26 +1,23 @@
 using System.Collections.Immutable;
+using Actors.Attempts;
 using Actors.Commands;
 using Actors.Erasure;
 using Actors.Hosting;
-using Actors.Jobs;
 using Actors.Leases;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Security;
-using Actors.Storage;
 using Actors.Upgrades;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Concurrency;
 using Orleans.Placement;
-using Orleans.Runtime.Placement;
 
 namespace Actors.Sagas;
 
 /// <summary>Owns one saga: answers its callers, and executes its steps through a <see cref="SagaDriver"/>.</summary>
-/// <remarks>Orleans must not migrate it to balance the load: that would cancel a running job or step, and run it again.</remarks>
+/// <remarks>Orleans must not migrate it to balance the load: that would cancel a running step, and run it again.</remarks>
 [Reentrant, Immovable, GrainType(GrainTypes.Saga)]
 internal sealed class SagaGrain(
     SagaRegistry registry,
@@ -29,15 +26,13 @@ internal sealed class SagaGrain(
     IOptions<SagaOptions> options,
     SagaTransport transport,
     MethodsInProgress inProgress,
-    JobLimiters jobLimiters,
-    StartServices startServices,
     SiloDrain siloDrain,
     IClusterMembershipService membership,
     ILocalSiloDetails local,
     RecordType<SagaState> recordType,
     ILogger<SagaGrain> logger)
     : RecordGrain<SagaState>(recordType), ISagaGrain, IObservedSagaGrain, IRelatedSagaGrain, IClaimantGrain, IClearedGrain, ISagaHost,
-        IKeyedJobGrain, IDisposable
+        IDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
@@ -63,7 +58,7 @@ internal sealed class SagaGrain(
 
     protected override bool IsEssential => false;
 
-    protected override bool IsSpent => IsOver || (!IsDriving && JobStates.IsWaiting(Committer.Saga));
+    protected override bool IsSpent => IsOver;
 
     protected override bool IsKeptAwake => _calls > 0;
 
@@ -80,18 +75,11 @@ internal sealed class SagaGrain(
 
     private SagaStarter Starter => _starter ?? throw RecordFaults.NoMemory();
 
-    private bool HasKey => Committer.Saga?.Job?.Key is not null;
-
     private SagaReplies Replies => field ??= new SagaReplies(Key, Committer, registry, catalog);
 
     private SignalReceiver Signals => field ??= new SignalReceiver(Committer, Driver, Starter, Replies, registry);
 
-    private KeyRouter Keys
-        => field ??= new KeyRouter(Key, Committer, Replies, GrainFactory, ServiceProvider.GetRequiredService<StoreListings>());
-
     private GrainDeadlocks Deadlocks => field ??= new GrainDeadlocks();
-
-    private string Definition => Key.Kind[SagaKeys.KindPrefix.Length..];
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -101,9 +89,6 @@ internal sealed class SagaGrain(
         var log = new SagaLog(Key, logger);
         _committer = new SagaCommitter(Key, Cell, registry, _options, Process, log);
         if (Committer.Saga is { } saga && Blueprint is null) await catalog.FindAsync(SagaVersion.Of(saga), cancellationToken);
-        var isJob = Committer.Saga?.Rules.WaitsInQueue ?? registry.Jobs.Find(Definition) is not null;
-        if (isJob) BecomeJob();
-        if (Committer.Turn is { } turn) await turn.LearnOfPauseAsync(Committer.Saga);
 
         _drain = new StepDrain(siloDrain, () => Committer.Saga, MoveTo)
         {
@@ -114,13 +99,11 @@ internal sealed class SagaGrain(
         {
             OnLateException = log.ThrewLate,
             ResolveDeadlock = () => Deadlocks.Resolve(),
-            Turn = Committer.Turn,
-            Overrun = isJob ? new JobOverrun(Committer, log, transport.TimeOf(Key)) : null,
             Drain = _drain,
         };
         _duties = new DutyRunner(Key, Committer, GrainFactory, logger);
         _driver = new SagaDriver(Key, Committer, registry, this, sender, log, LegacyStepReceipts.From(ServiceProvider), _duties);
-        _starter = new SagaStarter(Key, Committer, Driver, log, startServices, BecomeJob, MoveTo);
+        _starter = new SagaStarter(Key, Committer, Driver, log, registry, catalog, _options);
         RetireIfSpent();
         _ = RetireWhenEndedAsync();
     }
@@ -140,48 +123,12 @@ internal sealed class SagaGrain(
     {
         _drain?.Dispose();
         _driver?.Dispose();
-        _committer?.Turn?.Dispose();
     }
 
-    public override async Task WakeAsync(CancellationToken cancellationToken)
-    {
-        // The end of one tenant's job can lead to the pull of another's.
-        ActorsContext.Empty.Enter();
-
-        // Only the pull of a job names a silo. The job's own calls must not pass that on.
-        var puller = RequestContext.Get(IPlacementDirector.PlacementHintKey) as SiloAddress;
-        RequestContext.Remove(IPlacementDirector.PlacementHintKey);
-        if (puller is not null && !puller.Equals(local.SiloAddress))
-        {
-            // The method of a key's former run can still be running here.
-            var isFree = !HasKey || !IsDriving;
-            if (Committer.Saga?.Job?.Place is not null && isFree) MoveTo(puller);
-            else await Committer.ConfirmAsync();
-            return;
-        }
-
-        await Task.WhenAll(Duties.RunAsync(), Driver.WakeAsync());
-
-        // The queue has the job, so this activation is outdated if it has not taken it.
-        if (puller is not null && Committer.Turn?.DeclinePull() is true) await Committer.ConfirmAsync();
-    }
+    public override Task WakeAsync(CancellationToken cancellationToken) => Task.WhenAll(Duties.RunAsync(), Driver.WakeAsync());
 
     public Task<SagaReply> StartAsync(StartSaga request, CancellationToken cancellationToken)
         => ServeAsync(() => Starter.StartAsync(request, signal: null, child: null, cancellationToken), Refuse);
-
-    public async Task<KeyedJobReply> EnqueueAsync(EnqueueByKey request, CancellationToken cancellationToken)
-    {
-        if (Keys.FindScoped() is { } scoped) return await scoped.EnqueueAsync(request, cancellationToken);
-        var reply = await ServeAsync(() => Starter.EnqueueAsync(request, cancellationToken), refusal => new() { Refusal = refusal });
-
-        // A run that was replaced can have had a lock.
-        _ = Duties.RunAsync();
-        RetireIfSpent();
-        return reply;
-    }
-
-    public async Task<SagaReply> FindAsync(CancellationToken cancellationToken)
-        => await Keys.DescribeScopedAsync(cancellationToken) ?? await DescribeAsync(cancellationToken);
 
     public Task<SagaReply> SignalOrStartAsync(SignalSaga signal, StartSaga start, CancellationToken cancellationToken)
         => ServeAsync(() => Signals.SignalOrStartAsync(signal, start, cancellationToken), Refuse);
@@ -309,7 +256,7 @@ internal sealed class SagaGrain(
         using var waiter = WaitingGrain.Current is { } grain ? Deadlocks.BeginWait(grain) : null;
         if (!IsOver)
         {
-            var ended = Driver.NextEnd();
+            var ended = Driver.Ended;
             var awaited = waiter is null ? ended : Task.WhenAny(ended, waiter.Released);
             using var caller = _drain!.AddWaiter();
             await Driver.WakeForCallerAsync();
@@ -323,7 +270,7 @@ internal sealed class SagaGrain(
 
     private async Task<SagaReply?> ObserveOwnAsync(ObserveRecord request, CancellationToken cancellationToken)
     {
-        var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Job?.Revision ?? saga?.Version ?? 0, cancellationToken);
+        var change = await AwaitChangeAsync(request, static (saga, _) => saga?.Version ?? 0, cancellationToken);
         RetireIfSpent();
         if (change is not { } found) return null;
         if (found.State is not { } state) return await Replies.RefuseMissingAsync(cancellationToken);
@@ -348,23 +295,13 @@ internal sealed class SagaGrain(
         return reply;
     }
 
-    private void BecomeJob()
-        => Committer.Turn ??= new JobTurn(Key.Key, registry.Jobs.Find(Definition), jobLimiters, OnQueued, () => IsLeaving);
-
-    /// <summary>Enqueues under one key come in bursts, and Orleans rejects a call that has met two activations at their end.</summary>
-    private void OnQueued()
-    {
-        if (HasKey) RetireIfSpent();
-        else LeaveIfUnobserved();
-    }
-
     private async Task RetireWhenEndedAsync()
     {
-        await Driver.NextEnd();
+        await Driver.Ended;
 
         // A terminated saga can still have a call, whose end it logs. Duties that are cut off would wait for a sweeper.
         var isBusy = IsDriving || _calls > 0 || SagaDuties.Any(Committer.Saga);
-        if (isBusy || HasKey) RetireIfSpent();
+        if (isBusy) RetireIfSpent();
         else RetireNow();
     }
 }

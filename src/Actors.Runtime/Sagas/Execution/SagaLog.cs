@@ -1,4 +1,3 @@
-using Actors.Jobs;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -10,9 +9,8 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
     internal ILogger Logger => logger;
 
     /// <summary>Adds the saga, its step and its context to all entries, also those of the application, until it is disposed.</summary>
-    internal IDisposable? BeginScope(SagaState saga, string step) => logger.BeginScope(saga.Job is null
-        ? new CallLogScope(saga.Context, new("Saga", saga.Definition), new("SagaId", key.Key), new("Step", step))
-        : new CallLogScope(saga.Context, new("Job", saga.Definition), new("JobId", key.Key)));
+    internal IDisposable? BeginScope(SagaState saga, string step)
+        => logger.BeginScope(new CallLogScope(saga.Context, new("Saga", saga.Definition), new("SagaId", key.Key), new("Step", step)));
 
     /// <summary>Logs an attempt after the saga has decided what follows from it.</summary>
     /// <param name="plan">The saga's plan.</param>
@@ -21,12 +19,6 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
     internal void AttemptFailed(SagaPlan plan, FailedAttempt failed, SagaState? after)
     {
         var (attempt, failure) = failed;
-        if (plan.Hash == JobPlan.Hash)
-        {
-            new JobLog(plan.Definition, key.Key, logger).AttemptFailed(failed, after);
-            return;
-        }
-
         var name = attempt.NameOf(plan.Steps[attempt.Step]);
         if (failure.Exception is { } exception)
         {
@@ -41,18 +33,13 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         LogAttemptFailed(key, name, attempt.Undo, attempt.Number, failure.Code, failure.Detail);
     }
 
-    internal void OtherContext(SagaState saga, ActorsContext caller)
-        => LogOtherContext(saga.Job is null ? "saga" : "job", key, saga.Context.ToString(), caller.ToString());
+    internal void OtherContext(SagaState saga, ActorsContext caller) => LogOtherContext(key, saga.Context.ToString(), caller.ToString());
 
     internal void ThrewLate(Exception exception) => LogThrewLate(exception, key);
 
     internal void ReceiptExpired(string step) => LogReceiptExpired(key, step);
 
-    internal void Waiting(SagaState? saga, CallOutcome.Failed why)
-    {
-        if (saga?.Job is null) LogWaiting(key, why.Code, why.Detail);
-        else new JobLog(saga.Definition, key.Key, logger).Waiting(why.Code, why.Detail);
-    }
+    internal void Waiting(CallOutcome.Failed why) => LogWaiting(key, why.Code, why.Detail);
 
     internal void Stuck(SagaState saga)
     {
@@ -60,33 +47,13 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
         var code = saga.LastError?.Code ?? "";
         var detail = saga.LastError?.Detail ?? "";
         using var scope = BeginScope(saga, step);
-        if (saga.Job is null) LogStuck(key, step, code, detail);
-        else new JobLog(saga.Definition, key.Key, logger).Failed(code, detail);
+        LogStuck(key, step, code, detail);
     }
-
-    /// <summary>Warns of a job that has succeeded although it was cancelled.</summary>
-    internal void Ended(SagaState saga)
-    {
-        if (saga is not { Status: SagaStatus.Completed, Job.Cancellation: not null }) return;
-        using var scope = BeginScope(saga, step: "");
-        new JobLog(saga.Definition, key.Key, logger).NotCancelled();
-    }
-
-    internal void Superseded(SagaState job)
-    {
-        using var scope = BeginScope(job, job.Step ?? "");
-        new JobLog(job.Definition, key.Key, logger).Superseded(job.LastError?.Code ?? "");
-    }
-
-    internal void Overruns(SagaState job) => new JobLog(job.Definition, key.Key, logger).Overruns();
-
-    internal void LostActivation(SagaState job) => new JobLog(job.Definition, key.Key, logger).LostActivation();
 
     internal void CutOff(SagaState saga)
     {
         using var scope = BeginScope(saga, saga.Step ?? "");
-        if (saga.Job is null) LogCutOff(key, saga.Step);
-        else new JobLog(saga.Definition, key.Key, logger).CutOff();
+        LogCutOff(key, saga.Step);
     }
 
     internal void HoldsStop(string? step) => LogHoldsStop(key, step);
@@ -94,18 +61,14 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
     internal void NotStored(SagaState saga, Exception fault)
     {
         using var scope = BeginScope(saga, saga.Step ?? "");
-        if (saga.Job is null) LogNotStored(key, saga.Step, fault.Message);
-        else new JobLog(saga.Definition, key.Key, logger).NotStored(fault);
+        LogNotStored(key, saga.Step, fault.Message);
     }
 
     internal void Suspected(SagaState saga)
     {
         using var scope = BeginScope(saga, saga.Step ?? "");
-        if (saga.Job is null) LogSuspected(key, saga.Step, saga.TakeOvers);
-        else new JobLog(saga.Definition, key.Key, logger).Suspected(saga.TakeOvers);
+        LogSuspected(key, saga.Step, saga.TakeOvers);
     }
-
-    internal void ProgressLost(Exception exception) => LogProgressLost(exception, key);
 
     internal void Interrupted(Exception exception) => LogFault(exception, key);
 
@@ -161,12 +124,9 @@ internal sealed partial class SagaLog(RecordKey key, ILogger logger)
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The {Noun} '{Key}' belongs to the context {Owner}, so a call with its id in the context {Caller} has started nothing. "
+        Message = "The saga '{Key}' belongs to the context {Owner}, so a call with its id in the context {Caller} has started nothing. "
             + "If they are two tenants, declare the tenant with ActorsContext.SetTenant.")]
-    private partial void LogOtherContext(string noun, RecordKey key, string owner, string caller);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "The progress of '{Key}' was not stored.")]
-    private partial void LogProgressLost(Exception exception, RecordKey key);
+    private partial void LogOtherContext(RecordKey key, string owner, string caller);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Saga '{Key}' is waiting ({Code}): {Detail}")]
     private partial void LogWaiting(RecordKey key, string code, string detail);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
@@ -9,16 +8,12 @@ namespace Actors.Sagas;
 /// <summary>Reads and describes a saga for the callers of its grain. It runs on the scheduler of that grain.</summary>
 internal sealed class SagaReplies(RecordKey key, SagaCommitter committer, SagaRegistry registry, SagaCatalog catalog)
 {
-    /// <summary>Reads the saga for a caller. The store need not confirm one that has ended, unless a key can give it another run.</summary>
+    /// <summary>Reads the saga for a caller. The store need not confirm one that has ended.</summary>
     internal Task<RecordImage<SagaState>> ReadAsync()
-    {
-        var isSettled = committer.Saga.Phase() == SagaPhase.Ended && committer.Saga!.Job?.Key is null;
-        return isSettled ? committer.ReadDurableAsync() : committer.ReadAsync();
-    }
+        => committer.Saga.Phase() == SagaPhase.Ended ? committer.ReadDurableAsync() : committer.ReadAsync();
 
     internal async Task<SagaReply> DescribeAsync(bool withCalls, CancellationToken cancellationToken)
     {
-        if (committer.Turn is { } turn) await turn.LearnOfPauseAsync(committer.Saga);
         var image = await ReadAsync();
         if (image.State is { } saga) return new SagaReply.Done(Describe(saga) with { Calls = withCalls ? CallsOf(saga) : [] });
         return await RefuseMissingAsync(cancellationToken);
@@ -35,17 +30,8 @@ internal sealed class SagaReplies(RecordKey key, SagaCommitter committer, SagaRe
         ? new SagaReply.Refused(refusal)
         : new SagaReply.Done(Describe(reply.Image.State!), reply.Created);
 
-    internal SagaDescription Describe(SagaState saga)
-    {
-        var description = DescribeSaga(saga);
-        if (saga.Job is not { } job) return description;
-
-        description = description with { FailedAttempts = job.FailedAttempts, StackTrace = job.StackTrace };
-        return committer.Turn is { IsPaused: true } ? PausedJobs.Explain(description) : description;
-    }
-
-    private SagaDescription DescribeSaga(SagaState saga) => registry.PlanOf(saga) is { } plan
-        ? SagaDescriptions.Of(key.Key, saga, plan, committer.Now.Utc) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
+    internal SagaDescription Describe(SagaState saga) => registry.PlanOf(saga) is { } plan
+        ? SagaDescriptions.Of(key.Key, saga, plan) with { Undo = SagaCompensation.StepsToUndo(saga, plan) }
         : SagaDescriptions.WithoutPlan(key.Key, saga, registry.ExplainMissing(saga));
 
     private ImmutableArray<SagaCall> CallsOf(SagaState saga)

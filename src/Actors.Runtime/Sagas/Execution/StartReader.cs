@@ -1,5 +1,4 @@
-using System.Security.Cryptography;
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Sagas.Definitions;
 using Actors.Sagas.Targets;
 using Actors.Security;
@@ -21,8 +20,8 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
         var (input, refusal) = blueprint.ReadInput(id, sent);
         var hash = LegacySagas.MatchInput(existing, registry, id, request.Input)
             ?? SagaRepeats.HashOfInput(existing, blueprint, request.Input);
-        var nonce = SagaNonces.From(request.Nonce ?? RandomBits());
-        var origin = new SagaOrigin(nonce, SagaTrace.Current, CalledBy.Current.Name)
+        var nonce = AttemptKeys.NonceOf(request.Nonce ?? AttemptKeys.NewNonce());
+        var origin = new SagaOrigin(nonce, AttemptTrace.Current, CalledBy.Current.Name)
         {
             DerivedNonce = DerivedNonces.Of(blueprint.Plan, id, hash, options.KeySecret),
             OwnKeys = CanHaveOwnKeys(),
@@ -51,16 +50,8 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
         Recovery = child.Lost is { } lost ? new SagaRecovery(lost.Epoch, Cursor: 0, lost.Since, Refusals: 0) : null,
     };
 
-    private static long RandomBits() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
-
-    private bool CanHaveOwnKeys()
-    {
-        // A definition in JSON always uses its own keys.
-        if (blueprint is JsonBlueprint) return false;
-        if (!blueprint.Plan.Rules.MaySetOwnKeys) return false;
-
-        return DerivedNonces.CallsServices(blueprint.Plan);
-    }
+    /// <summary>A definition in JSON always uses its own keys.</summary>
+    private bool CanHaveOwnKeys() => blueprint is not JsonBlueprint && DerivedNonces.CallsServices(blueprint.Plan);
 }
 
 /// <summary>A start that was read.</summary>
@@ -71,13 +62,9 @@ internal readonly struct StartReader(string id, SagaBlueprint blueprint, SagaReg
 internal readonly record struct ReadStart(StartSaga Request, string InputHash, SagaOrigin Origin, Refusal? Refusal)
 {
     /// <summary>Starts the saga, finds the one that was started before, or refuses the start.</summary>
-    internal SagaDecision Decide(DecisionContext context, SagaBlueprint blueprint, SagaRegistry registry)
+    internal SagaDecision Decide(DecisionContext context, SagaBlueprint blueprint)
     {
         if (Refusal is not null && !context.Image.Exists) return SagaDecisions.Refuse(context.Image, Refusal);
-
-        context = context with { KnownPlan = blueprint.Plan };
-        var started = SagaMachine.Start(context, Request, InputHash, Origin);
-        if (blueprint is not MissingJobBlueprint || started.Next is not { } job) return started;
-        return JobMachine.AwaitClass(context, started, registry.ExplainMissing(job));
+        return SagaMachine.Start(context with { KnownPlan = blueprint.Plan }, Request, InputHash, Origin);
     }
 }

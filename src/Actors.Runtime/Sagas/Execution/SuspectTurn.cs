@@ -1,4 +1,4 @@
-using Actors.Sagas.Targets;
+using Actors.Attempts;
 
 namespace Actors.Sagas;
 
@@ -17,19 +17,19 @@ internal sealed class SuspectTurn(SagaCommitter committer, SuspectSeat? seat) : 
     internal async ValueTask<bool> TryEnterAsync(SagaState saga, bool driverEnded)
     {
         var takeOvers = driverEnded ? saga.TakeOvers + 1 : saga.TakeOvers;
-        if (seat is null || HasSeat || !SagaSuspects.IsSuspect(saga, takeOvers, committer.Options)) return true;
+        if (seat is null || HasSeat || !SagaSuspects.IsSuspect(takeOvers, committer.Options)) return true;
 
         // Its step will not run again.
         if (saga.IsLate(committer.Now) || takeOvers >= committer.Options.TakeOversMax) return true;
 
-        _taken = await seat.TryTakeAsync(SagaSuspects.TimeAlone(takeOvers, committer.Options));
+        _taken = await seat.TryTakeAsync(Timeout.InfiniteTimeSpan);
         return HasSeat;
     }
 
     /// <summary>Frees the seat if the saga has got past the step at which it was suspected.</summary>
     internal void LeaveIfCleared()
     {
-        if (HasSeat && committer.Saga is { } saga && !SagaSuspects.IsSuspect(saga, saga.TakeOvers, committer.Options)) Leave();
+        if (HasSeat && committer.Saga is { } saga && !SagaSuspects.IsSuspect(saga.TakeOvers, committer.Options)) Leave();
     }
 
     internal void Leave()

@@ -13,14 +13,11 @@ internal static class EarlierMatches
 
         // Each attempt can change an error or the time of a retry, and the row does not say when.
         if (filter.Code is not null || filter.IsRetrying) return false;
-        if (filter.IsDue is not null && saga.Attempts > 0) return false;
 
         // Leases, progress and steps are written all the time, and leave a saga in the filter of its status.
         if ((saga.StatusSince ?? saga.StartedAt) > asOf) return false;
 
-        // A job with a key can have another run in the same status, and is found by the tags of the run that follows too.
-        if (saga.Job?.Key?.Next?.EnqueuedAt > asOf) return false;
-        var needsSameVersion = saga.Job is not null || saga.IsFinal() || filter.Step is not null;
+        var needsSameVersion = saga.IsFinal() || filter.Step is not null;
         return !needsSameVersion || saga.UpdatedAt <= asOf;
     }
 }

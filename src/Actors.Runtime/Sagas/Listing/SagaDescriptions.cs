@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Text;
 using Actors.Contracts;
 using Actors.Erasure;
-using Actors.Jobs;
+using Actors.Records;
 
 namespace Actors.Sagas;
 
@@ -14,8 +14,7 @@ internal static class SagaDescriptions
     /// <param name="id">The saga's id.</param>
     /// <param name="state">The saga.</param>
     /// <param name="plan">Its plan, if this silo has it. It tells which steps can be in doubt.</param>
-    /// <param name="now">The current time, if it is known. It tells whether a job still waits for its time.</param>
-    internal static SagaDescription Of(string id, SagaState state, SagaPlan? plan = null, DateTimeOffset? now = null) => new()
+    internal static SagaDescription Of(string id, SagaState state, SagaPlan? plan = null) => new()
     {
         Definition = state.Definition,
         Id = id,
@@ -28,30 +27,24 @@ internal static class SagaDescriptions
         Input = RequestJson.WithoutList(state.Input.Text),
         Result = state.Status == SagaStatus.Compensated || (state.Results.IsEmpty && state.Loops is null) ? null : Results(state),
         Responses = plan is null ? null : [.. ResponsesOf(plan)],
-        Error = ErrorOf(state, now),
+        Error = ErrorOf(state),
         Cause = ShowsCause(state) ? null : state.Cause,
         StartedAt = state.StartedAt,
         UpdatedAt = state.UpdatedAt,
         Tags = state.Tags,
         Attempts = state.IsFinal() ? 0 : state.Attempts + RefusalsAtStep(state),
-        NextAttemptAt = (state.AwaitsNotice() ? null : state.RetryAt) ?? JobAttempts.NextOf(state),
+        NextAttemptAt = state.AwaitsNotice() ? null : state.RetryAt,
         DeadlineAt = state.DeadlineAt,
         Items = PlanDescriptions.OfLoop(state, state.Step, withStatuses: false),
         IsInDoubt = OpenCalls.IsAnyInDoubt(state, plan),
         WaitsAfterRefusal = state.Phase() == SagaPhase.Delayed && state.IsAfterRefusal(),
         StartedBy = state.History is [{ Op: "start" } start, ..] ? start.By : null,
-        WaitsFor = JobStates.WaitsInLane(state, now) ? SagaWaitReason.Lock : WaitReasonOf(state, plan),
+        WaitsFor = WaitReasonOf(state, plan),
         AwaitedSignal = AwaitedSignalOf(state, plan),
         AwaitedSignals = AwaitedSignalsOf(state, plan),
         Parent = state.Parent?.Saga,
         Context = state.Metadata?.Context,
         DueAt = state.DueAt,
-        RunEarlyAt = state.Job is null ? null : state.History.FirstOrDefault(entry => entry.Op == "retry" && entry.At < state.DueAt)?.At,
-        Cancellation = state.Job is null ? null : state.History.FirstOrDefault(entry => entry.Op is "cancel" or "terminate"),
-        JobStatus = state.Job is null ? null : JobStates.StatusOf(state),
-        Progress = state.Job?.Progress,
-        JobRevision = state.Job?.Revision,
-        JobKey = state.Job?.Key is { } key ? new KeyDescription(key.EnqueuedAt, key.Next?.DueAt) : null,
         ChildTag = state.HasChildren ? SagaFamily.ChildTagOf(state.Definition, id) : null,
         Locks = [.. SagaHolds.Live(state).Select(hold => new SagaLock(hold.Step, hold.Claim.Lock, hold.Token))],
         TraceId = ActivityContext.TryParse(state.Trace, traceState: null, out var trace) ? trace.TraceId.ToHexString() : null,
@@ -85,11 +78,7 @@ internal static class SagaDescriptions
         _ => throw new ArgumentOutOfRangeException(nameof(order), order, message: null),
     };
 
-    internal static SagaError? ErrorOf(SagaState state, DateTimeOffset? now = null)
-    {
-        if (ShowsCause(state)) return state.Cause;
-        return state.Job is null ? state.LastError : JobStates.ErrorOf(state, now);
-    }
+    internal static SagaError? ErrorOf(SagaState state) => ShowsCause(state) ? state.Cause : state.LastError;
 
     /// <summary>Only the plan tells a wait for a signal from a delay.</summary>
     private static SagaWaitReason? WaitReasonOf(SagaState state, SagaPlan? plan)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Actors.Attempts;
 using Actors.Hosting;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
@@ -10,19 +10,11 @@ namespace Actors.Sagas;
 
 /// <summary>Lists and counts sagas. Runs on the silo that receives the call.</summary>
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.SagaIndex)]
-internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, SagaRegistry registry, JobPauses pauses)
-    : WorkerGrain, ISagaIndexGrain
+internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, SagaRegistry registry) : WorkerGrain, ISagaIndexGrain
 {
-    // Conditions that are in no index are checked saga by saga. A list does that page by page, but a count or an order must do it in one call.
-    private const int ScannedMax = 100_000;
-
     private static readonly Refusal TooManyToCheck = Invalid(
-        $"These conditions would have to be checked on more than {ScannedMax} sagas. "
+        $"These conditions would have to be checked on more than {WorkSearch.ScannedMax} sagas. "
         + "Add a definition, status, prefix or tag, or list the sagas page by page.");
-
-    private static readonly Refusal TooManyJobsToCheck = Invalid(
-        $"A tag, a code, 'due' or the tenant would have to be checked on more than {ScannedMax} jobs. "
-        + "Add a name, a prefix or a status, or list them page by page.");
 
     public async Task<Page<SagaDescription>> ListAsync(ListSagas request, CancellationToken cancellationToken)
     {
@@ -32,20 +24,18 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         // Only its definition says what a saga waits for. A silo reads each one in JSON once, so a second search is rare.
         var hasNewPlans = false;
         foreach (var version in unread) hasNewPlans |= await catalog.FindAsync(version, cancellationToken) is not null;
-        if (hasNewPlans) page = await FindAsync(request, unread: [], cancellationToken);
-        return page with { Items = await PausedJobs.ExplainAllAsync(page.Items, pauses) };
+        return hasNewPlans ? await FindAsync(request, unread: [], cancellationToken) : page;
     }
 
     public async Task<Page<SagaCount>> CountAsync(ListSagas request, CancellationToken cancellationToken)
     {
         var search = await SearchAsync(request, cancellationToken);
         if (RecordListing.Validate(search.Query) is { } refusal) return new Page<SagaCount>([], Refusal: refusal);
-        if (request.IsJob is true) return await CountJobsAsync(request, search, cancellationToken);
 
         var statuses = search.Statuses.IsEmpty ? SagaSearch.All : search.Statuses;
         if (search.FiltersRows)
         {
-            if (await search.AllAsync(ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyToCheck);
+            if (await search.Rows.AllAsync(WorkSearch.ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyToCheck);
             var matches = rows.Where(row => search.Match(row) is not null).CountBy(row => row.Status);
             var found = await matches.ToDictionaryAsync(cancellationToken: cancellationToken);
             return new Page<SagaCount>(
@@ -53,16 +43,11 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         }
 
         if (!search.Statuses.IsEmpty) return new Page<SagaCount>([.. await Task.WhenAll(statuses.Select(CountOneAsync))]);
-        List<StatusCount> counts = [];
-        foreach (var part in search.Split(search.Query))
-        {
-            counts.AddRange(await store.AskAsync(one => one.CountByStatusAsync(part, cancellationToken)));
-        }
-
+        var counts = await search.Rows.CountByStatusAsync();
         return new Page<SagaCount>([.. statuses.Select(
             status => new SagaCount(status, counts.Where(one => one.Status == WireNames.Of(status)).Sum(one => one.Count)))]);
 
-        async Task<SagaCount> CountOneAsync(SagaStatus status) => new(status, await search.CountAsync(status));
+        async Task<SagaCount> CountOneAsync(SagaStatus status) => new(status, await search.Rows.CountAsync(WireNames.Of(status)));
     }
 
     public async Task<Page<SagaDefinitionDescription>> ListDefinitionsAsync(CancellationToken cancellationToken)
@@ -73,60 +58,8 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
 
     private async Task<SagaSearch> SearchAsync(ListSagas request, CancellationToken cancellationToken)
     {
-        if (request is { IsDue: not null, DueBy: null })
-        {
-            request = request with { DueBy = request.AsOf ?? await ReadClockAsync(cancellationToken) };
-        }
-
-        return new SagaSearch(store, request, cancellationToken) { OnlyKinds = await FindKindsAsync(request, cancellationToken) };
-    }
-
-    /// <summary>Returns the kinds that a request for only jobs or only sagas must read. Null: all that it allows.</summary>
-    private async Task<List<string>?> FindKindsAsync(ListSagas request, CancellationToken cancellationToken)
-    {
-        if (request is not { IsJob: { } isJob, Definition: null }) return null;
-
-        var jobs = await JobIndex.FindJobKindsAsync(store, cancellationToken);
-        if (isJob) return jobs;
-        if (jobs.Count == 0) return null;
-
-        // A saga class can have the name of an earlier job.
-        var all = await JobIndex.FindAllKindsAsync(store, cancellationToken);
-        return [.. all.Except(jobs.Except(registry.Names.Select(SagaKeys.Kind)))];
-    }
-
-    private async Task<Page<SagaCount>> CountJobsAsync(ListSagas request, SagaSearch search, CancellationToken cancellationToken)
-    {
-        Dictionary<JobStatus, long> counts = [];
-        var statuses = request.JobStatus is { } only ? [only] : JobIndex.Statuses;
-        var isPlain = request is { Tag: null, Code: null, IsDue: null, AsOf: null };
-        if (isPlain && Tenants.Current is null)
-        {
-            foreach (var status in statuses) counts[status] = await JobIndex.CountAsync(store, search.Query, status, cancellationToken);
-        }
-        else if (isPlain && request.JobStatus == JobStatus.Succeeded)
-        {
-            counts[JobStatus.Succeeded] = await search.CountAsync(SagaStatus.Completed);
-        }
-        else
-        {
-            // Most of a tenant's jobs have succeeded. Their rows have that status, so the store counts them by the tenant's tag.
-            if (isPlain && request.JobStatus is null)
-            {
-                counts[JobStatus.Succeeded] = await search.CountAsync(SagaStatus.Completed);
-                search = await SearchAsync(request with { Statuses = SagaSearch.All.Remove(SagaStatus.Completed) }, cancellationToken);
-            }
-
-            // The store finds rows by one tag only.
-            if (await search.AllAsync(ScannedMax) is not { } rows) return new Page<SagaCount>([], Refusal: TooManyJobsToCheck);
-            await foreach (var status in rows.Select(search.Match).OfType<SagaState>().Select(JobStates.StatusOf))
-            {
-                counts[status] = counts.GetValueOrDefault(status) + 1;
-            }
-        }
-
-        return new Page<SagaCount>(
-            [.. statuses.Select(status => new SagaCount(SagaStatus.Unknown, counts.GetValueOrDefault(status)) { JobStatus = status })]);
+        var kinds = request.Definition is null ? await WorkRows.FindSagaKindsAsync(store, registry.Names, cancellationToken) : null;
+        return new SagaSearch(store, request, kinds, cancellationToken);
     }
 
     private async Task<Page<SagaDescription>> FindAsync(ListSagas request, HashSet<SagaVersion> unread, CancellationToken cancellationToken)
@@ -140,8 +73,12 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
             _ => RecordOrder.ByKey,
         };
         if (!PageCursor.TryRead(search.Query, order, request.Cursor, out var after)) return Refuse(PageCursor.Invalid);
-        if (request.Order is null) return await PageAsync(await search.ByKeyAsync(after), RecordListing.ScannedMax);
-        if (IsByStart(request) && await search.ByStartAsync(order, after) is { } ordered) return await PageAsync(ordered, ScannedMax);
+        if (request.Order is null) return await PageAsync(await search.Rows.ByKeyAsync(after), RecordListing.ScannedMax);
+        if (IsByStart(request) && await search.Rows.ByStartAsync(order, after) is { } ordered)
+        {
+            return await PageAsync(ordered, WorkSearch.ScannedMax);
+        }
+
         return await SortAsync(request, search, order, after, unread);
 
         Task<Page<SagaDescription>> PageAsync(IAsyncEnumerable<StoredRecord> rows, int scannedMax)
@@ -161,7 +98,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     private async Task<Page<SagaDescription>> SortAsync(
         ListSagas request, SagaSearch search, RecordOrder order, RecordPosition? after, HashSet<SagaVersion> unread)
     {
-        if (await search.AllAsync(search.FiltersRows ? ScannedMax : SagaSearch.SortedMax) is not { } rows)
+        if (await search.Rows.AllAsync(search.FiltersRows ? WorkSearch.ScannedMax : WorkSearch.SortedMax) is not { } rows)
         {
             return Refuse(search.FiltersRows ? TooManyToCheck : TooManyToSort(request));
         }
@@ -171,7 +108,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         await foreach (var row in rows)
         {
             if (Describe(row, search, request, unread) is not { } saga) continue;
-            if (++matches > SagaSearch.SortedMax) return Refuse(TooManyToSort(request));
+            if (++matches > WorkSearch.SortedMax) return Refuse(TooManyToSort(request));
             if (after is null || order.Compare(PositionOf(saga), after.Value) > 0) first.Add(saga);
             if (first.Count > RecordQuery.LimitMax * 2) first = [.. Sort(first).Take(request.Limit + 1)];
         }
@@ -187,7 +124,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     private static bool IsByStart(ListSagas request) => request.Order is SagaOrder.StartedFirst or SagaOrder.StartedLast;
 
     private static RecordPosition PositionOf(SagaDescription saga)
-        => new(SagaFacets.SortKeyOf(saga.StartedAt), RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id));
+        => new(WorkRows.SortKeyOf(saga.StartedAt), RecordKey.Create(SagaKeys.Kind(saga.Definition), saga.Id));
 
     private SagaDescription? Describe(StoredRecord row, SagaSearch search, ListSagas request, HashSet<SagaVersion> unread)
     {
@@ -196,7 +133,6 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         var plan = state.IsFinal() ? null : registry.PlanOf(state);
         if (plan is null && state.Phase() == SagaPhase.Waiting) unread.Add(SagaVersion.Of(state));
         var saga = SagaDescriptions.Of(row.Key.Key, state, plan);
-        if (request.IsJob is true) saga = saga with { InputStart = JobInputs.StartOf(saga.Input) };
         return request.IsSummary ? saga with { Input = "", Result = null } : saga;
     }
 
@@ -204,7 +140,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
     {
         var until = IsByStart(request) ? " until the store has indexed their start times" : "";
         return Invalid(
-            $"More than {SagaSearch.SortedMax} sagas match, which is too many to sort{until}. "
+            $"More than {WorkSearch.SortedMax} sagas match, which is too many to sort{until}. "
             + "Add a condition such as a status, or leave out the order.");
     }
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
@@ -9,7 +9,7 @@ namespace Actors.Sagas;
 
 /// <summary>
 /// One count of the unfinished sagas by the class that they need. No index has the hash of their steps, so it reads their rows, slowly.
-/// Jobs of one name all need the same class, so they are only counted. It wakes no saga. Use it only on a grain's scheduler.
+/// It wakes no saga. Use it only on a grain's scheduler.
 /// </summary>
 internal sealed class SagaInventory(StoreListings store, SagaCatalog catalog, BacklogCounts backlog, TimeProvider time)
 {
@@ -50,7 +50,7 @@ internal sealed class SagaInventory(StoreListings store, SagaCatalog catalog, Ba
         Queue<RecordQuery> rest = [];
         try
         {
-            foreach (var group in await backlog.CountUnfinishedAsync())
+            foreach (var group in await backlog.CountAsync(SagaSearch.NamesOf(SagaSearch.Unfinished)))
             {
                 var query = new RecordQuery
                 {
@@ -60,8 +60,7 @@ internal sealed class SagaInventory(StoreListings store, SagaCatalog catalog, Ba
                     BytesMax = RecordPage.BytesMax,
                     EmptiesUndecryptable = true,
                 };
-                if (await ReadAsync(query, _scanned, cancellationToken) is not { } next) continue;
-                if (!await TryCountAsJobsAsync(group, cancellationToken)) rest.Enqueue(next);
+                if (await ReadAsync(query, _scanned, cancellationToken) is { } next) rest.Enqueue(next);
             }
 
             foreach (var probe in rest.SelectMany(query => ProbesOf(query, classes))) await ReadAsync(probe, _probed, cancellationToken);
@@ -96,40 +95,6 @@ internal sealed class SagaInventory(StoreListings store, SagaCatalog catalog, Ba
             .Select(version => query with { Tag = SagaFacets.TagOfVersion(version), After = null, Limit = FirstPageSize });
     }
 
-    /// <summary>Takes the count of a group whose first page was read, if the group has only jobs. Returns false if it may not.</summary>
-    private async Task<bool> TryCountAsJobsAsync(StatusCount group, CancellationToken cancellationToken)
-    {
-        var parts = _scanned.Keys.Where(part => part.Status == group.Status && SagaKeys.Kind(part.Class.Definition) == group.Kind).ToList();
-        if (parts is not [{ Class.Hash: JobPlan.Hash } jobs]) return false;
-
-        // A name passes between a saga class and a job with a deployment. So the sagas started before the jobs, or after them.
-        if (!await BeginsWithJobsAsync(group, RecordOrder.OldestFirst, cancellationToken)) return false;
-        if (!await BeginsWithJobsAsync(group, RecordOrder.NewestFirst, cancellationToken)) return false;
-
-        var read = _scanned[jobs];
-        _scanned[jobs] = read with { Count = Math.Max(read.Count, group.Count) };
-        return true;
-    }
-
-    /// <summary>Whether the first page in an order of starts has only jobs. False if the store cannot tell.</summary>
-    private async Task<bool> BeginsWithJobsAsync(StatusCount group, RecordOrder order, CancellationToken cancellationToken)
-    {
-        if (store.Starts is not { } starts) return false;
-        var records = new RecordQuery { Kind = group.Kind, Limit = FirstPageSize, BytesMax = RecordPage.BytesMax };
-        var query = new StartQuery(records, [group.Status], order) { First = StartQuery.Unknown };
-        try
-        {
-            var page = await store.AskAsync(_ => starts.ListAsync(query, cancellationToken));
-            Rows += page.Records.Count;
-            return page.Records.All(row => row.Tags.Contains(JobIndex.Tag));
-        }
-        catch (RecordFaultException)
-        {
-            // A row that cannot be decrypted fails this page. The scan by key skips such rows, and reports any other fault that lasts.
-            return false;
-        }
-    }
-
     /// <summary>Counts one page. Returns the query of the next one, or null.</summary>
     private async Task<RecordQuery?> ReadAsync(
         RecordQuery query, Dictionary<Part, SagasOfClass> counts, CancellationToken cancellationToken)
@@ -158,7 +123,7 @@ internal sealed class SagaInventory(StoreListings store, SagaCatalog catalog, Ba
     {
         try
         {
-            return SagaVersion.Of(SagaState.Type.Read(row));
+            return WorkRows.IsSaga(row) ? SagaVersion.Of(SagaState.Type.Read(row)) : null;
         }
         catch (Exception exception) when (exception is JsonException or RecordFaultException)
         {

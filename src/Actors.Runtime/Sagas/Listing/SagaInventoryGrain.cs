@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Sagas.Definitions;
 using Actors.Storage;
 using Actors.Telemetry;
@@ -34,7 +34,6 @@ internal sealed record NeededClasses(
     internal StrandedSagas Describe(SagasOfClass sagas, SagaRegistry registry)
     {
         var code = registry.ExplainMissing(sagas.Class).Code;
-        var isJob = sagas.Class.Hash == JobPlan.Hash;
         return new StrandedSagas
         {
             Definition = sagas.Class.Definition,
@@ -42,12 +41,10 @@ internal sealed record NeededClasses(
             Code = code,
             Remedy = code switch
             {
-                _ when isJob => "Deploy a build that registers the job's class, or cancel these jobs.",
                 SagaErrorCodes.DefinitionChanged
                     => "The steps have changed under the same version. Deploy the earlier ones too, in a class with Superseded = true.",
                 _ => "Deploy a build that has this version, and keep it until its sagas have ended.",
             },
-            IsJob = isJob,
             Count = sagas.Count,
             HasMore = !IsComplete,
             Id = sagas.Id,

@@ -1,5 +1,4 @@
 using Actors.Hosting;
-using Actors.Jobs;
 using Actors.Sagas.Definitions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -33,16 +32,14 @@ internal sealed partial class StrandedSagaMonitor(
         var found = await reading.ConfigureAwait(false);
 
         // A new silo warns while the old ones still run. An old silo says nothing about the sagas of the next build.
-        // A job needs its class on only one silo, so a web server can leave it to workers.
-        var candidates = found.Stranded.Concat(_isStart ? found.Needed.Where(sagas => sagas.Class.Hash != JobPlan.Hash) : []);
+        var candidates = found.Stranded.Concat(_isStart ? found.Needed : []);
         foreach (var sagas in candidates.Where(sagas => !registry.Classes.Contains(sagas.Class)))
         {
             if (!_logged.Add(sagas.Class)) continue;
 
             var stranded = found.Describe(sagas, registry);
             var count = stranded.HasMore ? $"at least {stranded.Count}" : $"{stranded.Count}";
-            if (stranded.IsJob) LogStrandedJobs(Logger, stranded.Definition, count, stranded.Id, stranded.Remedy);
-            else LogStranded(Logger, stranded.Version, stranded.Definition, count, stranded.Id, stranded.Remedy);
+            LogStranded(Logger, stranded.Version, stranded.Definition, count, stranded.Id, stranded.Remedy);
         }
 
         _isStart = false;
@@ -53,7 +50,4 @@ internal sealed partial class StrandedSagaMonitor(
         Message = "Unfinished sagas whose steps this build lacks, of version {Version} of '{Definition}': {Count}. "
             + "One is '{Id}'. {Remedy}")]
     private static partial void LogStranded(ILogger logger, int version, string definition, string count, string id, string remedy);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Jobs '{Job}' whose class no silo has: {Count}. One is '{Id}'. {Remedy}")]
-    private static partial void LogStrandedJobs(ILogger logger, string job, string count, string id, string remedy);
 }

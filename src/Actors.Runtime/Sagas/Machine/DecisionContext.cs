@@ -56,7 +56,7 @@ internal readonly record struct DecisionContext(
         if (KnownPlan is { } plan) saga = SagaHolds.ReleaseUnneeded(saga, plan);
 
         // A stuck saga keeps its locks, but must not get another one that it cannot use.
-        saga = SagaHolds.Release(SagaHolds.MakeWay(saga), hold => hold.Token is null);
+        saga = SagaHolds.Release(saga, hold => hold.Token is null);
         var op = saga.Direction == SagaDirection.Forward ? "do" : "undo";
         var noted = saga.AddHistory(Now, op, "stuck", error.Step, saga.Attempts, error.Code, error.Detail, item: error.Item);
         var stuck = NewVersion(noted) with { Status = SagaStatus.Stuck, Step = error.Step, LastError = error, RetryAt = null };

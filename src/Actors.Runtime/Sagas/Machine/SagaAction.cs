@@ -40,9 +40,6 @@ internal sealed record MachineReply(RecordImage<SagaState> Image, SagaAction Act
     /// <summary>Whether the decision has written anything.</summary>
     public bool HasWritten { get; init; }
 
-    /// <summary>The run of a key that the decision has let another run follow, or null.</summary>
-    public SagaState? FormerRun { get; init; }
-
     /// <summary>The local step that has failed within the decision, or null.</summary>
     public FailedAttempt? FailedLocalStep { get; init; }
 }

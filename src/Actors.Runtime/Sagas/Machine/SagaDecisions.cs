@@ -1,5 +1,4 @@
 global using SagaDecision = Actors.Records.Decision<Actors.Sagas.SagaState, Actors.Sagas.MachineReply>;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 
@@ -23,7 +22,6 @@ internal static class SagaDecisions
         RecordImage<SagaState> image, SagaState next, SagaAction action, DueChange due, string? eventType = null)
     {
         next = SagaFamily.NoteReport(SagaFamily.NoteStuckChild(image, next));
-        next = JobStates.NoteRevision(image, next);
 
         // A sweeper must find a saga with duties at once, unless it is ready: then its driver carries them out.
         if (SagaDuties.Any(next) && !next.Phase().IsReady()) due = DueChange.In(TimeSpan.Zero);
@@ -69,7 +67,6 @@ internal static class SagaDecisions
     /// <summary>Ends the saga with a final status. Its event is named after the status, such as "saga-completed".</summary>
     public static SagaDecision End(RecordImage<SagaState> image, SagaState saga, SagaStatus status, SagaPlan? plan)
     {
-        if (status == SagaStatus.Completed) saga = JobAttempts.Forget(saga);
         var ended = SagaHolds.Release(SagaLoops.DropLists(saga), _ => true) with
         {
             Status = status,
@@ -104,16 +101,13 @@ internal static class SagaDecisions
     public static Refusal Conflict(SagaState saga, string rule)
     {
         var status = WireNames.Of(saga.Status);
-        var shown = saga.Job is null ? status : WireNames.Of(JobStates.StatusOf(saga));
-        return new Refusal(ActorsErrorCode.SagaActionConflict, $"The {saga.Noun} is {shown}. {rule}").With("sagaStatus", status);
+        return new Refusal(ActorsErrorCode.SagaActionConflict, $"The saga is {status}. {rule}").With("sagaStatus", status);
     }
 
     public static Refusal PlanMissing(SagaState saga)
     {
-        var detail = saga.Job is null
-            ? $"This build does not have the steps that the saga was started with ('{saga.Definition}' version {saga.DefinitionVersion}). "
-                + "Use a build that has them, or terminate the saga."
-            : $"This build has no class for the job '{saga.Definition}'. Register it with AddJob, or cancel the job.";
+        var detail = "This build does not have the steps that the saga was started with "
+            + $"('{saga.Definition}' version {saga.DefinitionVersion}). Use a build that has them, or terminate the saga.";
         return new Refusal(ActorsErrorCode.SagaActionConflict, detail);
     }
 

@@ -1,3 +1,5 @@
+using Actors.Attempts;
+
 namespace Actors.Sagas;
 
 /// <summary>Whether a saga makes another attempt, how long it waits before it, and whether it waits in memory.</summary>
@@ -49,20 +51,11 @@ internal static class SagaDelays
         if (failed.Failure.WaitsForPermit) return failed.Failure.RetryAfter;
 
         var retry = RetryOf(plan, failed);
-        if (!failed.Failure.Kind.IsPending()) return After(retry, failed.Attempt.Number, failed.Failure.RetryAfter, jitter);
+        var (number, atLeast) = (failed.Attempt.Number, failed.Failure.RetryAfter);
+        if (!failed.Failure.Kind.IsPending()) return RetryPolicy.DelayAfter(retry, number, atLeast, jitter);
 
         // A target that works on the request has no outage, so it is asked more often.
-        return WhilePending(ReferenceEquals(retry, DefaultRetries.Outage) ? SagaRetry.Patient : retry, waited, failed.Failure.RetryAfter);
-    }
-
-    /// <summary>The delay after a number of failures. One above an hour is a promise to somebody, so it has no jitter.</summary>
-    internal static TimeSpan After(SagaRetry retry, int failures, TimeSpan atLeast, double jitter)
-    {
-        if (retry.Delays is { } listed) return Longer(listed[Math.Clamp(failures, 1, listed.Length) - 1], atLeast);
-
-        var backoff = new Backoff(retry.Delay, retry.DelayMax, retry.DelayFactor);
-        var isLong = backoff.After(failures) > SagaRules.DurationMax;
-        return Longer(backoff.After(failures, isLong ? 0 : jitter), atLeast);
+        return WhilePending(ReferenceEquals(retry, DefaultRetries.Outage) ? SagaRetry.Patient : retry, waited, atLeast);
     }
 
     /// <summary>The longer a target works on the command, the less often it is asked. This needs no count of the attempts.</summary>

@@ -1,6 +1,5 @@
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Records;
-using Actors.Storage;
 
 namespace Actors.Sagas;
 
@@ -12,29 +11,22 @@ internal static class SagaFacets
 
     public static Facets Of(SagaState saga)
     {
-        var ofUser = saga.Job?.Key?.Next is { } next ? saga.Tags.Union(next.Tags) : saga.Tags;
-        var tags = ofUser.Select(TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
+        var tags = saga.Tags.Select(WorkRows.TagOfUser).Append(TagOfVersion(saga.DefinitionVersion));
         if (saga is { Status: SagaStatus.Stuck, Step: { } step }) tags = tags.Append(TagOfStep(step));
-        return new Facets(WireNames.Of(saga.Status), [.. tags, .. JobStates.TagsOf(saga)]);
+        return new Facets(WireNames.Of(saga.Status), [.. tags]);
     }
 
-    /// <summary>Notes the time if a write changes the status by which the saga or its job is listed.</summary>
+    /// <summary>Notes the time if a write changes the status by which the saga is listed.</summary>
     public static SagaDecision NoteStatus(SagaState? before, SagaDecision decision, Moment now)
     {
         if (before is null || decision.Next is not { } next) return decision;
         if (next.IsFinal()) return next.StatusSince is null ? decision : decision.WithSaga(next with { StatusSince = null });
 
-        var hasSameStatus = next.Job is null ? before.Status == next.Status : JobStates.StatusOf(before) == JobStates.StatusOf(next);
-        return hasSameStatus ? decision : decision.WithSaga(next with { StatusSince = now.Latest });
+        return before.Status == next.Status ? decision : decision.WithSaga(next with { StatusSince = now.Latest });
     }
-
-    /// <summary>A saga's start as the index has it.</summary>
-    public static long SortKeyOf(DateTimeOffset startedAt) => Math.Max(startedAt.UtcTicks, StartQuery.Unknown + 1);
 
     /// <summary>The tag of sagas that are stuck at a step. A running saga has none, so that its writes need no index write.</summary>
     public static string TagOfStep(string step) => $"step:{step}";
-
-    public static string TagOfUser(string tag) => $"tag:{tag}";
 
     public static string TagOfVersion(int version) => $"version:{version}";
 

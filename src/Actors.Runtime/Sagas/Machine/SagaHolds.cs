@@ -53,9 +53,6 @@ internal static class SagaHolds
     public static SagaState ReleaseUnneeded(SagaState saga, SagaPlan plan)
         => saga.Holds is null ? saga : Release(saga, hold => !IsNeeded(saga, plan, hold));
 
-    /// <summary>Gives up the locks of a saga that will not run for a while, if its plan yields them. It takes them again later.</summary>
-    public static SagaState MakeWay(SagaState saga) => saga.Rules.YieldsLocksWhenIdle ? Release(saga, _ => true) : saga;
-
     public static SagaState Release(SagaState saga, Func<SagaHold, bool> which)
     {
         if (saga.Holds is not { } holds) return saga;

@@ -16,8 +16,6 @@ internal static class SagaInvariants
         if (change.Before.State is not { } before) return null;
         if (change.After.State is not { } after) return OfDeletion(before);
         if (OfHolds(before, after) is { } holds) return holds;
-        if (after is { Job.Key.Next: not null } && after.IsFinal()) return "a job ends while a run follows";
-        if (after.Job?.Key?.Run > (before.Job?.Key?.Run ?? 0)) return OfNextRun(before, after);
         if (before.IsFinal()) return after.Status == before.Status ? null : "a saga continues after its end";
         if (OfPast(before, after) is { } past) return past;
         if (OfRequestIds(before, after) is { } ids) return ids;
@@ -29,13 +27,6 @@ internal static class SagaInvariants
     {
         if (!saga.IsFinal()) return "a saga is deleted before its end";
         return SagaDuties.Any(saga) ? "a saga is deleted before its duties are done" : null;
-    }
-
-    private static string? OfNextRun(SagaState before, SagaState after)
-    {
-        if (after.Phase().HasDriver()) return "the next run of a key skips the queue";
-        var isUnasked = before.Phase().HasDriver() && before.Job?.Key?.Next is null;
-        return isUnasked ? "a run that is under way is replaced" : null;
     }
 
     private static string? OfHolds(SagaState before, SagaState after)

@@ -1,6 +1,6 @@
+using Actors.Attempts;
 using Actors.Erasure;
 using Actors.Feed;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 
@@ -18,6 +18,7 @@ internal static class SagaMachine
     {
         var (image, plan, now) = (context.Image, context.Plan, context.Now);
         if (image.State is { } existing) return RepeatStart(image, existing, inputHash, origin.Context ?? ActorsContext.Empty);
+        if (image.IsTaken) return SagaDecisions.Refuse(image, WorkRows.IdIsTaken);
 
         var saga = new SagaState
         {
@@ -39,7 +40,6 @@ internal static class SagaMachine
             Version = image.VersionAfter(),
             Metadata = Metadata.Of(origin.Trace, origin.Context),
             DueAt = request.DueAt,
-            Job = plan.Rules.WaitsInQueue ? new JobState() : null,
             Tags = origin.Context is { Count: > 0 } tenant ? [.. request.Tags.Union(tenant.Tags)] : request.Tags,
             OwnKeys = origin.OwnKeys,
             Chain = origin.Chain,
@@ -56,9 +56,7 @@ internal static class SagaMachine
             saga = SagaSignals.Add(saga, signal, now, origin.By);
         }
 
-        var arrived = plan.Rules.StartsAtDueTime && saga.DueAt is { } due && due > now.Utc
-            ? context.Sleep(saga with { CallSince = due, Chain = null }, until: due)
-            : SagaProgress.Arrive(context, saga, context.Lease);
+        var arrived = SagaProgress.Arrive(context, saga, context.Lease);
         return arrived with { Reply = arrived.Reply with { Created = true }, Events = [.. events, .. arrived.Events] };
     }
 
@@ -68,7 +66,7 @@ internal static class SagaMachine
     public static SagaDecision Forestall(DecisionContext context, ParentLink parent, SagaStatus status, string? by)
     {
         var (image, plan, now) = (context.Image, context.Plan, context.Now);
-        if (image.Exists) return SagaDecisions.Keep(image);
+        if (image.Exists || image.IsTaken) return SagaDecisions.Keep(image);
 
         const string Detail = "The parent no longer wanted this saga when it was about to start it.";
         var isCancelled = status == SagaStatus.Compensated;
@@ -123,8 +121,6 @@ internal static class SagaMachine
         var phase = context.Saga.Phase();
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
 
-        if (JobMachine.StoreShortDelay(context) is { } delayed) return delayed;
-
         var (saga, plan, now) = (context.Saga!, context.Plan, context.Now);
         var isNotified = saga.AwaitsNotice() && saga.HasNews;
         var isEarly = saga.RetryAt > now.Utc && !saga.IsLate(now) && !isNotified;
@@ -138,9 +134,7 @@ internal static class SagaMachine
         {
             Status = saga.Direction.ActiveStatus(),
             Driver = context.Process,
-
-            // A job that has only waited in a silo of 0.6.0 cannot have ended that process.
-            TakeOvers = driverEnded && saga.Job is not { IsQueued: true } ? saga.TakeOvers + 1 : saga.TakeOvers,
+            TakeOvers = driverEnded ? saga.TakeOvers + 1 : saga.TakeOvers,
             RetryAt = null,
             HasNews = saga.HasNews && !isNotified,
             LastError = isErrorOver ? null : saga.LastError,
@@ -162,11 +156,7 @@ internal static class SagaMachine
     public static SagaDecision HandOver(DecisionContext context)
     {
         if (!context.Saga.Phase().IsReady()) return SagaDecisions.Keep(context.Image);
-
-        // It has no driver, and no lease to end.
-        if (context.Saga!.Job?.Place is not null) return SagaDecisions.Keep(context.Image);
-        if (JobMachine.StoreShortDelay(context) is { } delayed) return delayed;
-        return SagaDecisions.Write(context.Image, context.Interrupt(context.Saga), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
+        return SagaDecisions.Write(context.Image, context.Interrupt(context.Saga!), SagaAction.None.Instance, DueChange.In(TimeSpan.Zero));
     }
 
     /// <summary>Hands over a saga whose method still runs, so that it is repeated only when this process has ended.</summary>
@@ -185,7 +175,7 @@ internal static class SagaMachine
         var phase = context.Saga.Phase();
         if (!phase.ContinuesByItself()) return SagaDecisions.Keep(context.Image);
 
-        var saga = SagaHolds.MakeWay(context.Interrupt(context.Saga!));
+        var saga = context.Interrupt(context.Saga!);
         var waiting = saga with { Status = SagaStatus.Waiting, LastError = new SagaError(saga.Step, why.Code, why.Detail) };
         var eventType = phase == SagaPhase.AwaitingBuild ? null : "saga-waiting";
         var due = DueChange.In(context.Options.WaitPeriod);
@@ -239,7 +229,7 @@ internal static class SagaMachine
     /// <summary>Another context is reported, and not refused, because it can be another user who repeats the same request.</summary>
     private static SagaDecision RepeatStart(RecordImage<SagaState> image, SagaState existing, string inputHash, ActorsContext caller)
     {
-        if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.RefusePurged(existing));
+        if (ClearingMachine.IsPurged(existing)) return SagaDecisions.Refuse(image, ClearingMachine.RefusePurged("saga"));
         var found = CompareInput(image, existing, inputHash);
         return found with { Reply = found.Reply with { HasOtherContext = !existing.Context.Equals(caller) } };
     }
@@ -247,9 +237,8 @@ internal static class SagaMachine
     private static SagaDecision CompareInput(RecordImage<SagaState> image, SagaState existing, string inputHash)
     {
         if (existing.InputHash == inputHash) return SagaDecisions.Keep(image);
-        var first = existing.Job is null ? "A saga with this id was started" : "A job with this id was enqueued";
-        var detail = $"{first} with different input. Use the same input or a new id.";
-        return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.SagaInputDiffers, detail));
+        const string Detail = "A saga with this id was started with different input. Use the same input or a new id.";
+        return SagaDecisions.Refuse(image, new Refusal(ActorsErrorCode.SagaInputDiffers, Detail));
     }
 }
 

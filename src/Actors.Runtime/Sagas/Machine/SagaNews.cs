@@ -21,9 +21,7 @@ internal static class SagaNews
         var next = SagaRequests.NoteFailures(saga, context.Plan, round) with
         {
             Step = context.Plan.Steps[shown.Attempt.Step].Name,
-
-            // A job waits for its lock between two attempts, and must still run out of them.
-            Attempts = saga.Rules.KeepsAttemptsAcrossWaits ? saga.Attempts : 0,
+            Attempts = 0,
             TakeOvers = 0,
             LastError = stuckChild?.ErrorIn(context.Plan),
             HasNews = false,

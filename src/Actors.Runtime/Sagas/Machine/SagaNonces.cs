@@ -1,29 +1,25 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Actors.Attempts;
 
 namespace Actors.Sagas;
 
 /// <summary>Makes the random number in a saga's request ids, and says when it may change. Targets/README.md has the argument.</summary>
 internal static class SagaNonces
 {
-    // Earlier releases used the record's first version as this number. No version is this high, so the two cannot be confused.
-    private const long Min = 1L << 62;
-
-    internal static long From(long randomBits) => Min | (randomBits & long.MaxValue);
-
     /// <summary>
     /// Derives a child's number from its parent's request. A child that a restore has lost then gets the same keys again.
     /// </summary>
     internal static long OfChild(ParentLink parent)
-        => From(BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(parent.Request))));
+        => AttemptKeys.NonceOf(BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(parent.Request))));
 
     internal static bool IsRedirect(string code) => code.StartsWith("http-3", StringComparison.Ordinal);
 
     /// <summary>Whether an operator's retry needs a new request id, because a target may have stored its refusal of the old one.</summary>
     internal static bool NeedsRenewal(SagaState saga, SagaPlan plan)
     {
-        if (saga is not { Start: >= Min, Status: SagaStatus.Stuck, LastError.Code: { } code }) return false;
+        if (saga is not { Start: >= AttemptKeys.NonceMin, Status: SagaStatus.Stuck, LastError.Code: { } code }) return false;
         if (saga.Round.IsAnyInDoubt) return false;
 
         // The saga may have sent its later requests in the lost time of a restore, under their current ids.

@@ -1,4 +1,3 @@
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
 
@@ -16,13 +15,6 @@ internal static class SagaOperatorMachine
     /// <param name="by">The operator's name, or null.</param>
     public static SagaDecision Act(DecisionContext context, ActOnSaga request, string? by = null)
     {
-        var decision = Decide(context, request, by);
-        if (request.Verb is not (SagaVerb.Cancel or SagaVerb.Terminate or SagaVerb.Compensate)) return decision;
-        return context.Saga?.LastAction == request.RequestId ? decision : KeyMachine.CompleteCancellation(context, decision);
-    }
-
-    private static SagaDecision Decide(DecisionContext context, ActOnSaga request, string? by)
-    {
         var image = context.Image;
         if (image.State is not { } before) return SagaDecisions.Refuse(image, SagaDecisions.NotFound());
         if (before.LastAction == request.RequestId) return SagaDecisions.Keep(image);
@@ -30,8 +22,6 @@ internal static class SagaOperatorMachine
         if (request.Verb == SagaVerb.Cancel && IsCancelled(before)) return SagaDecisions.Keep(image);
         if (IsAboutToRetry(before, request)) return SagaDecisions.Keep(image);
         if (CheckNotExecuted(context, before, request) is { } unsure) return SagaDecisions.Refuse(image, unsure);
-        var unfit = before.Job is null ? null : JobMachine.Check(before, request.Verb, context.Now);
-        if (unfit is not null) return SagaDecisions.Refuse(image, unfit);
         if (Check(before, context.KnownPlan, request) is { } refusal) return SagaDecisions.Refuse(image, refusal);
         if (CheckStep(before, request) is { } elsewhere) return SagaDecisions.Refuse(image, elsewhere);
 
@@ -60,7 +50,7 @@ internal static class SagaOperatorMachine
     {
         if (request.IfVersion is not { } expected || expected == saga.Version) return null;
 
-        var detail = $"The {saga.Noun} has version {saga.Version}, but the request expects version {expected}. Read it and decide again.";
+        var detail = $"The saga has version {saga.Version}, but the request expects version {expected}. Read it and decide again.";
         return new Refusal(ActorsErrorCode.PreconditionFailed, detail).With("version", $"{saga.Version}");
     }
 
@@ -106,8 +96,6 @@ internal static class SagaOperatorMachine
     /// <summary>Whether the saga already compensates or was cancelled, so that a cancellation has nothing left to do.</summary>
     private static bool IsCancelled(SagaState saga)
     {
-        if (saga.Job is { Cancellation: not null } && saga.Phase().HasDriver()) return true;
-        if (saga.Job is not null) return JobStates.StatusOf(saga) == JobStatus.Cancelled;
         if (!saga.IsFinal()) return saga.Direction == SagaDirection.Backward;
         return saga is { Status: SagaStatus.Compensated, Cause.Code: SagaErrorCodes.Cancelled };
     }
@@ -121,11 +109,9 @@ internal static class SagaOperatorMachine
             SagaVerb.Pause when !phase.ContinuesByItself() => Conflict("Only a saga that continues by itself can be paused."),
             SagaVerb.Terminate when phase == SagaPhase.Ended => Conflict("It has already ended."),
             SagaVerb.Resume when phase != SagaPhase.Paused => Conflict("Only a paused saga can be resumed."),
-            SagaVerb.Retry when plan is not null && JobStates.CanRunNow(saga) => null,
             SagaVerb.Retry when request.NotExecuted is null && phase is not (SagaPhase.Stuck or SagaPhase.Delayed)
-                => Conflict($"Only a {saga.Noun} that is stuck, or waits for its next attempt, can be retried."),
+                => Conflict("Only a saga that is stuck, or waits for its next attempt, can be retried."),
 
-            SagaVerb.Cancel when saga.Rules.HasNothingToUndo => null,
             SagaVerb.Cancel when phase == SagaPhase.Ended
                 => NotCancellable($"The saga is {WireNames.Of(saga.Status)} and cannot be cancelled."),
 
@@ -160,8 +146,7 @@ internal static class SagaOperatorMachine
     /// <summary>Begins the compensation. An open request is undone only if it is in flight or was already in doubt.</summary>
     private static SagaDecision Cancel(DecisionContext context, SagaState saga, string? reason)
     {
-        var cause = new SagaError(saga.Step, SagaErrorCodes.Cancelled, reason ?? $"The {saga.Noun} was cancelled.");
-        if (saga.Job is not null) return JobMachine.Cancel(context, saga, cause);
+        var cause = new SagaError(saga.Step, SagaErrorCodes.Cancelled, reason ?? "The saga was cancelled.");
         saga = SagaLostTime.AddDoubt(context.Interrupt(saga), context.Plan) with { Driver = context.Process };
         return SagaCompensation.Begin(context, saga, cause, context.Lease);
     }
@@ -178,7 +163,7 @@ internal static class SagaOperatorMachine
         {
             Step = null,
             RetryAt = null,
-            LastError = new SagaError(saga.Step, SagaErrorCodes.Terminated, reason ?? $"The {saga.Noun} was terminated by an operator."),
+            LastError = new SagaError(saga.Step, SagaErrorCodes.Terminated, reason ?? "The saga was terminated by an operator."),
         };
         return context.End(terminated, SagaStatus.Terminated);
     }

@@ -1,3 +1,4 @@
+using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;

@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Storage;
 
@@ -54,7 +55,7 @@ internal sealed record SagaRecovery(long Epoch, int Cursor, DateTimeOffset Since
         var waited = step == Cursor ? Refusals : 0;
         var pauses = Enumerable.Range(1, refusals)
             .Skip(waited)
-            .Select(refusal => SagaDelays.After(plan.Steps[step].Retry, refusal, atLeast: TimeSpan.Zero, jitter: 1));
+            .Select(refusal => RetryPolicy.DelayAfter(plan.Steps[step].Retry, refusal, atLeast: TimeSpan.Zero, jitter: 1));
 
         var earliest = delays.Concat(pauses).Aggregate(Since, (time, delay) => time + delay);
         var lostUntil = Since > EndOfLostTime() ? Since : EndOfLostTime();

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Actors.Jobs;
+using Actors.Records;
 
 namespace Actors.Sagas;
 
@@ -21,7 +21,6 @@ internal static class SagaRepairs
         var delayEnd = request.Verb == SagaVerb.Resume ? SagaRetries.EndOfInterruptedDelay(saga, context.Plan) : null;
         if (delayEnd > context.Now.Utc) return context.Sleep(saga with { Status = SagaStatus.Running }, until: delayEnd.Value);
 
-        if (request.Input is not null) saga = JobMachine.NoteFirstInput(saga);
         var next = SagaRequests.StartClock(saga, context.Plan, context.Now.Utc) with
         {
             Renewals = SagaNonces.NeedsRenewal(saga, context.Plan) ? saga.Renewals + 1 : saga.Renewals,
@@ -83,7 +82,6 @@ internal static class SagaRepairs
     private static bool NeedsItsInput(SagaState saga, SagaPlan plan)
     {
         if (!saga.Round.IsAnyInDoubt) return false;
-        if (plan.Rules.HasNothingToUndo) return false;
         if (saga.Direction == SagaDirection.Backward) return false;
         if (plan.Steps[saga.Cursor].Class == SagaStepClass.Condition) return false;
         return saga.Cursor <= plan.Pivot || plan.Steps[saga.Cursor].ExpectsRefusals;

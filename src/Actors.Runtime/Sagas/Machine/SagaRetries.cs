@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Storage;
 
 namespace Actors.Sagas;
@@ -16,12 +16,6 @@ internal static class SagaRetries
         var plan = context.Plan;
         var polled = round.FindAll(failed => failed.Failure.Notifier is null);
         if (polled.Count == 0) return SagaNews.Await(context, saga, round);
-
-        var isHeldBack = polled[0].Failure.Kind == FailureKind.HeldBack;
-        if (isHeldBack && plan.Rules.WaitsInQueue) return QueueMachine.PutBack(context, saga, polled[0]);
-
-        var isPostponed = polled[0].Failure.Kind == FailureKind.InProgress;
-        if (isPostponed && plan.Rules.WaitsInQueue) return JobMachine.Postpone(context, saga, polled[0]);
 
         // The saga shows one failure. A stuck child needs an operator, so it comes before requests that only need time.
         var stuckChild = round.Find(failed => failed.Failure is { Code: SagaErrorCodes.ChildStuck, Notifier: not null });
@@ -52,11 +46,7 @@ internal static class SagaRetries
             RetryAt = null,
         };
 
-        next = JobAttempts.NoteNext(next, context.Now.Utc + delay);
-
-        // A request that is held back keeps its place.
-        var isIdle = !shown.Failure.Kind.IsPending();
-        if (isStored) return context.Sleep(isIdle ? SagaHolds.MakeWay(next) : next, until: context.Now.Utc + delay);
+        if (isStored) return context.Sleep(next, until: context.Now.Utc + delay);
         return SagaDecisions.Write(context.Image, next, wait, DueChange.Keep);
     }
 
@@ -64,7 +54,7 @@ internal static class SagaRetries
     public static SagaDecision SendNewRequest(DecisionContext context, SagaState saga, FailedAttempt refused, double jitter)
     {
         var step = context.Plan.Steps[refused.Attempt.Step];
-        var delay = SagaDelays.After(step.Retry, saga.RefusalsOf(step.Name).Count, refused.Failure.RetryAfter, jitter);
+        var delay = RetryPolicy.DelayAfter(step.Retry, saga.RefusalsOf(step.Name).Count, refused.Failure.RetryAfter, jitter);
         var next = saga with
         {
             Attempts = 0,
@@ -95,7 +85,7 @@ internal static class SagaRetries
         if (SagaSignals.EndsAttempts(saga, step)) return null;
 
         // The next request has had no attempt, so CallSince is still the time of the refusal.
-        return saga.CallSince + SagaDelays.After(step.Retry, refusals, atLeast: TimeSpan.Zero, jitter: 0);
+        return saga.CallSince + RetryPolicy.DelayAfter(step.Retry, refusals, atLeast: TimeSpan.Zero, jitter: 0);
     }
 
     private static bool IsNoteworthy(SagaState saga, FailedAttempt failed)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Actors.Feed;
-using Actors.Jobs;
+using Actors.Records;
 using Actors.Upgrades;
 
 namespace Actors.Sagas;
@@ -125,8 +125,6 @@ internal sealed record SagaRow
 
     public DateTimeOffset? DueAt { get; init; }
 
-    public JobState? Job { get; init; }
-
     public ImmutableArray<string> Tags { get; init; } = [];
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
@@ -189,7 +187,6 @@ internal sealed record SagaRow
             Version = saga.Version,
             Metadata = saga.Metadata,
             DueAt = saga.DueAt,
-            Job = saga.Job,
             Tags = saga.Tags,
             History = saga.History,
         };
@@ -198,8 +195,7 @@ internal sealed record SagaRow
     /// <summary>Returns the lowest format that keeps out the releases which would drop a member of this saga.</summary>
     private static int? FormatOf(SagaState saga) => saga switch
     {
-        { Job.Key: not null } when !saga.IsFinal() => 6,
-        { NewKeys: not null } or { Job: not null } or { Metadata.Context: not null } when !saga.IsFinal() => 5,
+        { NewKeys: not null } or { Metadata.Context: not null } when !saga.IsFinal() => 5,
         { Parent: not null } or { HasChildren: true } or { Holds: not null } => 4,
 
         // The number of refusals is a part of the request ids.
@@ -272,7 +268,6 @@ internal sealed record SagaRow
             Version = Version,
             Metadata = Metadata ?? Metadata.Of(Trace, context: null),
             DueAt = DueAt,
-            Job = Job,
             Tags = Tags,
             History = History,
         };

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization;
+using Actors.Attempts;
 using Actors.Feed;
-using Actors.Jobs;
 using Actors.Records;
 using Actors.Upgrades;
 
@@ -23,9 +23,10 @@ internal sealed record SagaState
         Facets = SagaFacets.Of,
         OwnerOf = saga => saga.Context.Tenant,
         FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
-        SortKey = saga => SagaFacets.SortKeyOf(saga.StartedAt),
+        SortKey = saga => WorkRows.SortKeyOf(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
         LatestFormat = 6,
+        Owns = WorkRows.IsSaga,
 
         // The envelope keeps 0.2.0 from dropping the loops. A terminated saga still needs them, because they tell which items were left
         // done.
@@ -186,7 +187,7 @@ internal sealed record SagaState
 
     public required DateTimeOffset UpdatedAt { get; init; }
 
-    /// <summary>When the saga or its job got its status. Null if it has had that since its start, or has ended.</summary>
+    /// <summary>When the saga got its status. Null if it has had that since its start, or has ended.</summary>
     public DateTimeOffset? StatusSince { get; init; }
 
     /// <summary>
@@ -204,21 +205,12 @@ internal sealed record SagaState
 
     internal ActorsContext Context => Metadata?.Context ?? ActorsContext.Empty;
 
-    /// <summary>The time of the occurrence or the job that the saga was started for; null if it was due at its start.</summary>
+    /// <summary>The time of the occurrence that the saga was started for; null if it was due at its start.</summary>
     public DateTimeOffset? DueAt { get; init; }
-
-    /// <summary>What only a job has; null for other sagas.</summary>
-    public JobState? Job { get; init; }
 
     public ImmutableArray<string> Tags { get; init; } = [];
 
     public ImmutableArray<SagaHistoryEntry> History { get; init; } = [];
-
-    /// <summary>The rules of the saga's plan, also if this build lacks it.</summary>
-    internal PlanRules Rules => PlanRules.Of(PlanHash);
-
-    /// <summary>What messages call this saga.</summary>
-    internal string Noun => Rules.Noun;
 
     /// <summary>The loop of a step; null if the step is no loop, or has no list yet.</summary>
     internal SagaLoop? LoopOf(string? step) => step is null ? null : Loops?.GetValueOrDefault(step);

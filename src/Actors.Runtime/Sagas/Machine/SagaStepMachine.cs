@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Actors.Jobs;
+using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
@@ -24,12 +24,10 @@ internal static class SagaStepMachine
         if (round.Count == 0) return context.Ignore();
 
         var saga = context.Saga!;
-        if (saga.Job?.Cancellation is { } cancellation) return JobMachine.EndCancelled(context, saga, cancellation);
         var decisive = round.Find(failed => MoveOf(failed) == SagaMove.AwaitBuild)
             ?? round.Find(failed => failed.Failure.Kind is FailureKind.NeedsOperator or FailureKind.Replayed)
             ?? round.Find(failed => MoveOf(failed) != SagaMove.Repeat)
             ?? round[0];
-        saga = JobAttempts.Note(saga, decisive, context.Now.Utc);
         var error = decisive.ErrorIn(context.Plan);
         return MoveOf(decisive) switch
         {

@@ -39,7 +39,7 @@ internal static class SagaTable
             Failed { Kind: NeedsOperator or Replayed } => SagaMove.GetStuck, // 11
 
             // The request has failed for good.
-            _ when stage is SagaStage.AfterPivot or SagaStage.Undo || plan.Rules.FailureNeedsOperator => SagaMove.GetStuck, // 12
+            _ when stage is SagaStage.AfterPivot or SagaStage.Undo => SagaMove.GetStuck, // 12
             _ when stage == SagaStage.Pivot && isInDoubt => SagaMove.GetStuck, // 13
             Failed failure when MayHaveGoneFurther(failure) => SagaMove.GetStuckRestored, // 14
             _ => SagaMove.Compensate, // 15

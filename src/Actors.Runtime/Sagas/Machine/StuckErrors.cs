@@ -12,8 +12,7 @@ internal static class StuckErrors
     public static SagaError Poison(SagaState saga) => new(
         saga.Step,
         SagaErrorCodes.Poison,
-        $"{saga.TakeOvers} processes ended while they executed this {(saga.Job is null ? "step" : "job")}. "
-        + $"Find out why they ended, then retry the {saga.Noun}.");
+        $"{saga.TakeOvers} processes ended while they executed this step. Find out why they ended, then retry the saga.");
 
     public static SagaError LockBroken(SagaState saga, string name) => new(
         saga.Step,

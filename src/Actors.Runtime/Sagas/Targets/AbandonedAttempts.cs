@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Actors.Attempts;
 using Actors.Commands;
 
 namespace Actors.Sagas.Targets;

@@ -16,9 +16,7 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
     internal StepPermit? Permit { get; private set; }
 
     /// <summary>Returns the reply for a call that has lost its permit or its place in the queue, and should ask again soon.</summary>
-    internal static CommandReply AskAgain(StepRateLimit rate) => HoldBack(Explain(rate), PermitPool.Window);
-
-    internal static string Explain(StepRateLimit rate) => $"It waits for the rate limit '{rate.Name}' of {rate.PerSecond} a second.";
+    internal static CommandReply AskAgain(StepRateLimit rate) => HoldBack(rate.Explain(), PermitPool.Window);
 
     /// <param name="since">Since when the saga has been at this request.</param>
     /// <param name="interrupted">Ends the wait.</param>
@@ -39,7 +37,7 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
     /// <summary>Returns the reply for a call without a permit, which says when its saga should come back.</summary>
     internal CommandReply Postpone()
     {
-        var detail = _queue!.IsUnreachable ? $"{Explain(rate!)} The silo that counts its calls does not answer." : Explain(rate!);
+        var detail = _queue!.IsUnreachable ? $"{rate!.Explain()} The silo that counts its calls does not answer." : rate!.Explain();
         return HoldBack(detail, _queue.Postpone());
     }
 
@@ -87,7 +85,7 @@ internal sealed class CallTurn(SagaLimits limits, CallLimit? concurrency, StepRa
     }
 }
 
-/// <summary>What the limits of a step or a job have given to one call.</summary>
+/// <summary>What the limits of a step have given to one call.</summary>
 /// <param name="Permit">The permit; null without a rate limit.</param>
 /// <param name="KeepSlotUntil">Keeps the call's slot taken until a method has ended.</param>
 internal sealed record CallGrant(StepPermit? Permit, Action<Task> KeepSlotUntil);

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
-using System.Text;
+using Actors.Attempts;
 using Actors.Sagas.Definitions;
 using Actors.Upgrades;
 
@@ -82,7 +81,7 @@ internal static class IdempotencyKeys
     private static string Renew(string own, int number)
     {
         var renewed = $"{own}~{number}";
-        return renewed.Length <= LengthMax ? renewed : Hash(renewed);
+        return renewed.Length <= LengthMax ? renewed : AttemptKeys.Hash(renewed);
     }
 
     private static bool UsesOwn(StepCall call, SagaCommand command) => !LegacyOwnKeys.AreJoined(call, command);
@@ -90,8 +89,5 @@ internal static class IdempotencyKeys
     private static List<string> OwnKeys(SagaCommand command)
         => [.. (command.Headers ?? []).Where(header => IdempotencyHeader.Is(header.Key, command)).Select(header => header.Value)];
 
-    /// <summary>A short key of ASCII characters, because services limit it: the id of a saga can have any characters.</summary>
-    private static string Generate(StepCall call) => Hash(call.RequestId);
-
-    private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 16));
+    private static string Generate(StepCall call) => AttemptKeys.Hash(call.RequestId);
 }

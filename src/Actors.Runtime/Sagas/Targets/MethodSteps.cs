@@ -1,5 +1,5 @@
+using Actors.Attempts;
 using Actors.Commands;
-using Actors.Jobs;
 
 namespace Actors.Sagas.Targets;
 
@@ -14,17 +14,13 @@ internal sealed class MethodSteps : StepTarget
     internal static Exception? FindThrown(SagaCommand command, Exception caught) => caught switch
     {
         _ when command.Kind != SagaCommand.MethodKind => null,
-        StepMethodException or TimeoutException or ReturnedLateException => caught.InnerException,
+        StepMethodException or TimeoutException => caught.InnerException,
         _ => caught,
     };
 
     internal override Task<CommandReply> SendAsync(StepRequest request, StepSender sender, CancellationToken stopping)
     {
-        var command = request.Command with
-        {
-            IsJob = request.Call.State.Job is not null,
-            Invocation = InvocationOf(request.Call, request.Command),
-        };
+        var command = request.Command with { Invocation = InvocationOf(request.Call, request.Command) };
         return sender.SendStepAsync(request.Call, command, request.ToCall(), stopping);
     }
 

@@ -49,7 +49,7 @@ internal sealed class OpenRound(Func<RecordImage<SagaState>> newest)
         _queue?.Cancel();
         if (_givenUp is null || newest().State is not { } saga) return;
         var isStopped = saga.IsFinal() || saga.Direction == SagaDirection.Backward;
-        if (isStopped || saga.Job?.Cancellation is not null) _givenUp.TrySetResult();
+        if (isStopped) _givenUp.TrySetResult();
     }
 
     /// <summary>Whether the saga, with all decisions so far, still wants the call to be sent.</summary>
@@ -59,7 +59,6 @@ internal sealed class OpenRound(Func<RecordImage<SagaState>> newest)
         var image = newest();
         if (image.State is not { } saga || saga.Version != call.State.Version) return false;
         if (!saga.Phase().HasDriver()) return false;
-        if (saga.Job?.Cancellation is not null) return false;
         if (SagaHolds.FindMissing(saga, call.Blueprint.Plan, image.Epoch) is not null) return false;
 
         // A signal ends the attempts of its step, but a request in doubt must still be repeated to find its outcome.

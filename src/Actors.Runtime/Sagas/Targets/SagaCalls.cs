@@ -141,8 +141,7 @@ internal sealed class SagaCalls(StepSender sender, LegacyStepReceipts legacyRece
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            var step = request.Call.Step;
-            var failure = request.Call.State.Job is null ? StepFailures.Of(exception, step) : StepFailures.OfJob(exception, step);
+            var failure = StepFailures.Of(exception, request.Call.Step);
             return failure with { Exception = MethodSteps.FindThrown(request.Command, exception) };
         }
     }

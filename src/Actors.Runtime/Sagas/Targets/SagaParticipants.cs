@@ -1,7 +1,7 @@
 using System.Text;
+using Actors.Attempts;
 using Actors.Commands;
 using Actors.Contracts;
-using Actors.Jobs;
 using Actors.Outbound;
 using Actors.Records;
 using Microsoft.Extensions.DependencyInjection;
@@ -55,24 +55,12 @@ internal sealed class SagaParticipants(
 
     private static async Task<CommandReply> InvokeAsync(SagaCommand command, IServiceProvider scope, CancellationToken cancellationToken)
     {
-        // A grain has no scoped services. It reads the context itself.
-        var callsService = command.Key.Length == 0;
-        if (callsService && FilteredCalls.ExplainMissingFilter(scope) is { } missing)
-        {
-            throw new StepTargetException(missing) { IsMissing = true };
-        }
-
         WrittenValue result = default!;
-        var call = new ActorsCall { Context = ActorsContext.Current, Target = command.Callee!, CancellationToken = cancellationToken };
-        using var work = UnsavedWork.Begin(command.IsJob);
-        await FilteredCalls.RunAsync(scope, call, CallMethodAsync).ConfigureAwait(false);
+        var unsaved = await WorkMethods.RunAsync(scope, command.Callee!, command.Key.Length > 0, "step", CallMethodAsync, cancellationToken)
+            .ConfigureAwait(false);
 
-        // Only now, because a filter can save for the method. Another attempt would only repeat its effects.
-        if (work.Explain(command.IsJob ? "job" : "step") is { } unsaved)
-        {
-            return command.IsJob ? throw new JobFailedException(unsaved) : AskOperator(SagaErrorCodes.CallFailed, unsaved);
-        }
-
+        // Another attempt would only repeat its effects.
+        if (unsaved is not null) return AskOperator(SagaErrorCodes.CallFailed, unsaved);
         if (result.FieldFault is not { } fault) return new CommandReply.Done(result.Text, Version: 0, Replayed: false);
         return AskOperator(
             SagaErrorCodes.UnreadableReply,

@@ -1,5 +1,4 @@
 using Actors.Commands;
-using Actors.Jobs;
 using Actors.Sagas.Definitions;
 using Actors.Upgrades;
 
@@ -31,9 +30,6 @@ internal sealed record StepCall(string Id, SagaBlueprint Blueprint, SagaState St
 
     /// <summary>The command, if it was already made. A definition that breaks its contract would make another one each time.</summary>
     internal SagaCommand? Command { get; init; }
-
-    /// <summary>Gets the progress that a job reports during this attempt; null for other sagas.</summary>
-    internal Action<JobProgress>? OnProgress { get; init; }
 
     internal SagaPlanStep Step => Blueprint.Plan.Steps[Attempt.Step];
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Actors.Jobs;
 using Actors.Sagas.Definitions;
 
 namespace Actors.Sagas.Targets;
@@ -81,12 +80,6 @@ internal static class StepCommands
     {
         var context = StepContexts.Of(call.Id, call.State, call.Attempt.Item, call.Attempt.Undo);
         if (call.Blueprint is JsonBlueprint) return context;
-        if (call.State.Job is not null)
-        {
-            var edited = JobMachine.HashOfEditedInput(call.State);
-            return context with { Attempt = call.Attempt.Number, OnProgress = call.OnProgress, EditedInput = edited };
-        }
-
         if (call.UndoneRequest is RequestState.InDoubt) context = context with { InDoubt = call.Step.Name };
 
         var done = call.Blueprint.Plan.Steps.Where(step => context.Results.ContainsKey(step.Name)).ToList();

@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Hosting;
 
 namespace Actors.Sagas.Targets;
@@ -11,11 +12,8 @@ namespace Actors.Sagas.Targets;
 /// <param name="moveTo">Moves the activation to another silo.</param>
 internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<SiloAddress> moveTo) : IDisposable
 {
-    internal const string Reason = "Its silo stops. It continues on another one, or after the restart.";
-
     private readonly List<Task> _interrupted = [];
-    private IDisposable? _work;
-    private CancellationTokenRegistration _signal;
+    private AttemptDrain? _work;
     private int _waiters;
 
     /// <summary>Is called on another thread if a round still runs when the time for it is over.</summary>
@@ -45,12 +43,7 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     internal bool TryBegin(SagaCommand command)
     {
         if (!Concerns(command.Kind)) return true;
-        if (_work is null)
-        {
-            _work = silo.Shutdown.EnterWork();
-            _signal = silo.Shutdown.Signalled.UnsafeRegister(_ => OnSignalled(), state: null);
-        }
-
+        _work ??= new AttemptDrain(silo.Shutdown, OnSignalled);
         return !HoldsBack;
     }
 
@@ -70,13 +63,7 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     }
 
     /// <summary>Waits for the interrupted calls until the silo gives up. Returns how long they can still run after that.</summary>
-    internal async Task<TimeSpan> WaitForInterruptedAsync()
-    {
-        var calls = Task.WhenAll(_interrupted);
-        await calls.WaitAsync(silo.Shutdown.GivenUp)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        return calls.IsCompleted ? TimeSpan.Zero : silo.Shutdown.TimeAfterGivingUp;
-    }
+    internal async Task<TimeSpan> WaitForInterruptedAsync() => await _work!.WaitAsync(Task.WhenAll(_interrupted)) ?? TimeSpan.Zero;
 
     /// <summary>Lets the silo stop, because the round's outcome is stored.</summary>
     /// <param name="duties">Releases the saga's locks, which would otherwise wait for a sweeper.</param>
@@ -84,14 +71,12 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     {
         if (_work is not { } work) return;
         _work = null;
-        _signal.Dispose();
-        _ = LeaveAfterAsync(work, duties ?? Task.CompletedTask);
+        _ = work.EndAfterAsync(duties ?? Task.CompletedTask);
     }
 
-    /// <summary>Moves a saga that is handed over to a silo that does not stop. A job moves when such a silo pulls it.</summary>
+    /// <summary>Moves a saga that is handed over to a silo that does not stop.</summary>
     internal void MoveOn()
     {
-        if (saga() is not { Rules.WaitsInQueue: false }) return;
         if (silo.FindSuccessor() is { } successor) moveTo(successor);
     }
 
@@ -121,12 +106,12 @@ internal sealed class StepDrain(SiloDrain silo, Func<SagaState?> saga, Action<Si
     }
 
     /// <summary>
-    /// The stop waits for requests and jobs, which can wait for a saga. Without another silo, that saga must go on here. A child cannot
-    /// know for whom its parent works.
+    /// The stop waits for requests and methods, which can wait for a saga. Without another silo, that saga must go on here. A child
+    /// cannot know for whom its parent works.
     /// </summary>
     private bool MayFinishForCaller()
     {
-        if (silo.IsClosed || saga() is not { Rules.WaitsInQueue: false } state) return false;
+        if (silo.IsClosed || saga() is not { } state) return false;
         var isAwaited = _waiters > 0 || (state.Parent is not null && silo.HasWaiters);
         return isAwaited && silo.FindSuccessor() is null;
     }

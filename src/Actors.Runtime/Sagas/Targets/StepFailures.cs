@@ -1,4 +1,4 @@
-using Actors.Jobs;
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas.Definitions;
 
@@ -10,10 +10,6 @@ internal static class StepFailures
     internal const string NotWanted = "The request was not sent, because the saga has changed.";
 
     private const string DecideCondition = "For this saga, use 'mark-done' with the result true or false.";
-    private const string ReturnedLate = "It may have stopped halfway, or have finished. Retry the job if work is left, and otherwise "
-        + "cancel it. A job must throw if it stops for its token. If it needs longer, raise its Timeout.";
-
-    private const int DetailLengthMax = 500;
 
     internal static CallOutcome.Failed Of(Exception exception, SagaPlanStep step) => exception switch
     {
@@ -28,7 +24,6 @@ internal static class StepFailures
         SagaDataException => NeedsBuild(FailureKind.NeedsBuildMidway, SagaErrorCodes.Unreadable, exception.Message),
         MissingResultException missing
             => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, missing.Message) with { MissingResult = missing.Step },
-        JobFailedException => Create(FailureKind.NeedsOperator, JobPlan.FailedCode, exception.Message),
         TimeoutException => Create(
             FailureKind.Unanswered,
             SagaErrorCodes.Timeout,
@@ -36,32 +31,10 @@ internal static class StepFailures
         _ => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, $"{exception.GetType().Name}: {exception.Message}"),
     };
 
-    /// <summary>Makes the failure of a job's attempt. Its operator sees the cause of an exception too, which often says more.</summary>
-    internal static CallOutcome.Failed OfJob(Exception exception, SagaPlanStep step)
-    {
-        var failure = exception switch
-        {
-            JobPostponedException postponed
-                => Create(FailureKind.InProgress, JobPlan.PostponedCode, postponed.Message) with { RetryAfter = postponed.Delay },
-            TimeoutException => Create(
-                FailureKind.Unanswered, SagaErrorCodes.Timeout, $"The job did not end within its timeout of {step.Timeout}."),
-            ReturnedLateException => Create(
-                FailureKind.NeedsOperator,
-                SagaErrorCodes.Timeout,
-                $"The job has returned after its timeout of {step.Timeout}. {ReturnedLate}"),
-            StepMethodException { InnerException: { } thrown }
-                => Create(FailureKind.Unanswered, SagaErrorCodes.CallFailed, $"{thrown.GetType().Name}: {thrown.Message}"),
-            _ => Of(exception, step),
-        };
-        var cause = exception.GetBaseException();
-        if (cause == exception || failure.Detail.Contains(cause.Message, StringComparison.Ordinal)) return failure;
-        return Create(failure.Kind, failure.Code, $"{failure.Detail} ---> {cause.GetType().Name}: {cause.Message}");
-    }
-
     /// <summary>Makes the failure for an exception that the definition's code has thrown while it made a command or a list.</summary>
     internal static CallOutcome.Failed OfDefinition(Exception exception, SagaBlueprint blueprint, bool inDoubt) => exception switch
     {
-        SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message, blueprint.Plan.Noun),
+        SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message),
 
         // A condition compares values of different types. Earlier releases took those for unequal, so the saga asks an operator instead of
         // compensating after an upgrade.
@@ -112,11 +85,10 @@ internal static class StepFailures
     /// <summary>Makes the outcome of a request that had not left when the saga was cancelled or paused, or got the step's signal.</summary>
     internal static CallOutcome.Failed Withdrawn() => Create(FailureKind.HeldBack, SagaErrorCodes.HeldBack, NotWanted);
 
-    internal static CallOutcome.Failed NeedsBuild(FailureKind kind, string code, string detail, string noun = "saga")
-        => Create(kind, code, $"{detail} The {noun} continues when a build that can execute it is deployed.");
+    internal static CallOutcome.Failed NeedsBuild(FailureKind kind, string code, string detail)
+        => Create(kind, code, $"{detail} The saga continues when a build that can execute it is deployed.");
 
-    internal static CallOutcome.Failed Create(FailureKind kind, string code, string detail)
-        => new(kind, code, detail.Length <= DetailLengthMax ? detail : detail[..DetailLengthMax]);
+    internal static CallOutcome.Failed Create(FailureKind kind, string code, string detail) => new(kind, code, MethodErrors.Cut(detail));
 
     private static string AskOperator(SagaPlanStep step, bool undoesDoubt)
     {

@@ -1,7 +1,6 @@
 using System.Diagnostics;
+using Actors.Attempts;
 using Actors.Commands;
-using Actors.Jobs;
-using Actors.RateLimits;
 
 namespace Actors.Sagas.Targets;
 
@@ -10,12 +9,6 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
 {
     private const string NoSlot =
         "Too many calls of this step are in progress. If its target can take more, raise the step's ConcurrencyMax.";
-
-    /// <summary>Has the limits of a job; null for other sagas.</summary>
-    internal JobTurn? Turn { get; init; }
-
-    /// <summary>Waits for a job's method beyond its timeout; null for other sagas.</summary>
-    internal JobOverrun? Overrun { get; init; }
 
     /// <summary>Knows whether the silo stops; null for a saga that is simulated.</summary>
     internal StepDrain? Drain { get; init; }
@@ -44,19 +37,12 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     internal async Task<CommandReply> SendStepAsync(StepCall step, SagaCommand command, CommandCall call, CancellationToken stopping)
     {
         var timeout = step.Step.Timeout;
-        if (Turn is { } turn) return await turn.AttemptAsync(step.State.StartedAt, SendAdmittedAsync, round.Interrupted);
 
         var isUnlimited = limits is null || command is { ConcurrencyMax: null, RateLimit: null };
         if (isUnlimited) return await SendAsync(step, command, call, timeout, stopping);
 
         CallLimit? limit = command.ConcurrencyMax is { } calls ? new CallLimit(step.Destination, calls) : null;
         return await SendWithinAsync(limit, step, command, call, timeout, stopping) ?? HeldBack(NoSlot);
-
-        Task<CommandReply> SendAdmittedAsync(StepPermit? permit)
-        {
-            stopping.ThrowIfCancellationRequested();
-            return SendAsync(step, command, call, timeout, stopping, new CallGrant(permit, turn.KeepSlotUntil));
-        }
     }
 
     /// <summary>Waits for a slot and a permit, and then sends the command. Returns null if it has got no slot in time.</summary>
@@ -83,7 +69,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     internal Task<CommandReply> SendAsync(
         StepCall step, SagaCommand command, CommandCall call, TimeSpan timeout, CancellationToken stopping, CallGrant? grant = null)
     {
-        if (Drain?.TryBegin(command) is false) return Task.FromResult(HeldBack(StepDrain.Reason));
+        if (Drain?.TryBegin(command) is false) return Task.FromResult(HeldBack(AttemptDrain.Reason));
         if (!round.TryLeave(step)) return Task.FromResult(HeldBack(StepFailures.NotWanted));
 
         var takesTurns = command.Kind == SagaCommand.MethodKind && limits is not null;
@@ -105,7 +91,7 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
         var givenUp = step.IsForward ? round.GivenUp : null;
         if (await JoinEarlierAsync(step, timeout, stopping) is { } late) return late;
         if (givenUp is { IsCompleted: true }) return Cancelled();
-        if (Drain is { HoldsBack: true }) return HeldBack(StepDrain.Reason);
+        if (Drain is { HoldsBack: true }) return HeldBack(AttemptDrain.Reason);
         return await CallAsync(command, call, timeout, new MethodCall(step.RequestId, givenUp), grant, stopping);
     }
 
@@ -113,14 +99,6 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
     private async Task<CommandReply?> JoinEarlierAsync(StepCall step, TimeSpan timeout, CancellationToken stopping)
     {
         var abandoned = limits!.Abandoned;
-        if (Overrun is { } overrun)
-        {
-            // Its token was signalled, so its return would not show that the job's work is done.
-            if (abandoned.Find(step.RequestId) is not { } earlier) return null;
-            await overrun.WaitAsync(earlier, timeout, stopping);
-            return Turn is { } turn ? await turn.CheckPauseAsync(stopping) : null;
-        }
-
         try
         {
             if (step.Attempt.Undo) await abandoned.JoinAsync(step.Undone().RequestId, timeout, stopping);
@@ -191,10 +169,6 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
             {
                 return await answer.WaitAsync(stopping);
             }
-            catch (TimeoutException) when (isMethod && Overrun is { } overrun)
-            {
-                return answer.IsCompleted ? await answer : await OverrunAsync(overrun);
-            }
             catch (TimeoutException)
             {
                 // Before the cancellation, which can end the method's calls.
@@ -204,14 +178,6 @@ internal sealed class StepSender(ISagaHost host, OpenRound round, TimeProvider t
                 if (deadlock is not null) throw deadlock;
                 throw;
             }
-        }
-
-        async Task<CommandReply> OverrunAsync(JobOverrun overrun)
-        {
-            var deadlock = ResolveDeadlock();
-            await abandoned.CancelAsync();
-            await overrun.WaitAsync(answer, timeout, stopping);
-            return deadlock is not null && !answer.IsCompletedSuccessfully ? throw deadlock : await JobOverrun.ReplyOfAsync(answer);
         }
 
         void Abandon()

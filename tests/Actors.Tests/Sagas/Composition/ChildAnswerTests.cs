@@ -1,4 +1,5 @@
 using Actors.Commands;
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
 

@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
@@ -42,7 +43,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
             if (!_cell.Image.Exists)
             {
                 var input = ActorsJson.Write(SagaWorld.Input);
-                var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64()), SagaTrace.Current);
+                var origin = new SagaOrigin(AttemptKeys.NonceOf(Random.Shared.NextInt64()), AttemptTrace.Current);
                 var turn = await CommitAsync(
                     context => SagaMachine.Start(context, new StartSaga { Input = input }, SagaState.HashOf(input), origin));
                 if (turn.Created) _driver.Drive();
@@ -79,7 +80,7 @@ internal sealed class SagaNode : ISagaHost, IDisposable
     internal Task StartAndHandOverAsync() => Turn(async () =>
     {
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
-        var origin = new SagaOrigin(Nonce: 1, SagaTrace.Current);
+        var origin = new SagaOrigin(Nonce: 1, AttemptTrace.Current);
         await CommitAsync(context => SagaMachine.Start(context, start, "", origin));
         await CommitAsync(SagaMachine.HandOver);
     });

@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Storage;
@@ -58,7 +59,7 @@ public sealed class BacklogCountTests : IAsyncLifetime
     }
 
     private static async Task<long> CountAsync(BacklogCounts counts, string name)
-        => (await counts.CountUnfinishedAsync()).Single(count => count.Kind == SagaKeys.Kind(name)).Count;
+        => (await counts.CountAsync(SagaSearch.NamesOf(SagaSearch.Unfinished))).Single(count => count.Kind == SagaKeys.Kind(name)).Count;
 
     /// <summary>Stores paused rows, which no silo continues. Their keys follow all earlier ones.</summary>
     private async Task StoreAsync(string name, int count)

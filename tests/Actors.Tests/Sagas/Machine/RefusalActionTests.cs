@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Records;
@@ -150,7 +151,7 @@ public sealed class RefusalActionTests
     {
         _blueprint = RefusalDefinitionTests.Read(steps);
         var start = new StartSaga { Input = """{"list":[1]}""" };
-        var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64()));
+        var origin = new SagaOrigin(AttemptKeys.NonceOf(Random.Shared.NextInt64()));
         Apply(SagaMachine.Start(At(_image, Plan, _now, Options), start, "hash", origin));
     }
 

@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Commands;
 using Actors.Records;
 using Actors.Sagas;
@@ -51,7 +52,7 @@ internal sealed class RefusalSimulation(int seed) : ISagaHost
     {
         var calls = new SagaCalls(new StepSender(this, new OpenRound(() => _image), TimeProvider.System) { IsDebugged = () => false });
         var start = new StartSaga { Input = "{}" };
-        var action = Apply(SagaMachine.Start(At(_image, Plan, _now, Options), start, "hash", new SagaOrigin(SagaNonces.From(seed))));
+        var action = Apply(SagaMachine.Start(At(_image, Plan, _now, Options), start, "hash", new SagaOrigin(AttemptKeys.NonceOf(seed))));
         for (var turns = 0; !State.IsFinal(); turns++)
         {
             Assert.True(turns < 1000, "The saga does not end.");

@@ -1,3 +1,4 @@
+using Actors.Records;
 using Actors.Sagas;
 
 namespace Actors.Tests.Sagas;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Actors.Records;
 using Actors.Sagas;
 using Actors.Tests.Support;
 using static Actors.Tests.Sagas.SagaRows;

@@ -1,3 +1,4 @@
+using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas;
 using Actors.Sagas.Targets;
@@ -56,7 +57,7 @@ public sealed class IdempotencyKeyTests
             .ToBlueprint(new SagaAttribute("bill")).WithDefaultRetries();
         var now = new Moment(TimeSpan.Zero, DateTimeOffset.UnixEpoch);
         var start = new StartSaga { Input = ActorsJson.Write(SagaWorld.Input) };
-        var origin = new SagaOrigin(SagaNonces.From(Random.Shared.NextInt64())) { OwnKeys = ownKeys };
+        var origin = new SagaOrigin(AttemptKeys.NonceOf(Random.Shared.NextInt64())) { OwnKeys = ownKeys };
         var state = SagaMachine.Start(At(default, blueprint.Plan, now, SagaWorld.Options), start, "", origin).Next!;
         return new StepCall("1", blueprint, state, new SagaAttempt(0, Undo: false, 1, InDoubt: false), now.Utc);
     }

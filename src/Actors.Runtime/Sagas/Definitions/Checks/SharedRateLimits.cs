@@ -1,11 +1,10 @@
 namespace Actors.Sagas.Checks;
 
-/// <summary>Checks that the steps and jobs which share a rate limit agree on its number.</summary>
+/// <summary>Checks that all that share a rate limit agree on its number.</summary>
 internal static class SharedRateLimits
 {
-    internal static IEnumerable<string> FindConflicts(IEnumerable<SagaBlueprint> blueprints)
+    internal static IEnumerable<string> FindConflicts(IEnumerable<(StepRateLimit Limit, string Definition)> uses)
     {
-        var uses = blueprints.SelectMany(blueprint => blueprint.RateLimits.Select(limit => (Limit: limit, blueprint.Plan.Definition)));
         foreach (var shared in uses.GroupBy(use => use.Limit.Name))
         {
             var numbers = shared.DistinctBy(use => use.Limit.PerSecond).Select(use => $"{use.Limit.PerSecond} in '{use.Definition}'");

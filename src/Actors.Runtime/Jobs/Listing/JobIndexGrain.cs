@@ -1,0 +1,116 @@
+using System.Collections.Immutable;
+using Actors.Attempts;
+using Actors.Hosting;
+using Actors.Records;
+using Actors.Storage;
+using Actors.Upgrades;
+using Orleans.Concurrency;
+
+namespace Actors.Jobs;
+
+/// <summary>Lists and counts jobs. Runs on the silo that receives the call.</summary>
+[StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.JobIndex)]
+internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : WorkerGrain, IJobIndexGrain
+{
+    private static readonly Refusal TooManyToCheck = new(
+        ActorsErrorCode.InvalidRequest,
+        $"A tag, a code, 'due' or the tenant would have to be checked on more than {WorkSearch.ScannedMax} jobs. "
+        + "Add a name, a prefix or a status, or list them page by page.");
+
+    private static readonly Refusal TooManyToSort = new(
+        ActorsErrorCode.InvalidRequest,
+        $"More than {WorkSearch.SortedMax} jobs match, which is too many to sort until the store has indexed their times. "
+        + "Add a condition such as a status, or leave out the order.");
+
+    public async Task<Page<JobDescription>> ListAsync(ListJobs request, CancellationToken cancellationToken)
+    {
+        var search = await JobSearch.BeginAsync(store, JobConditions.Of(request), cancellationToken);
+        if (RecordListing.Validate(search.Query) is { } invalid) return new Page<JobDescription>([], Refusal: invalid);
+
+        var order = request.IsNewestFirst ? RecordOrder.NewestFirst : RecordOrder.ByKey;
+        if (!PageCursor.TryRead(search.Query, order, request.Cursor, out var after)) return new([], Refusal: PageCursor.Invalid);
+
+        var rows = request.IsNewestFirst ? await NewestFirstAsync(search, after) : await search.Rows.ByKeyAsync(after);
+        if (rows is null) return new Page<JobDescription>([], Refusal: TooManyToSort);
+
+        var scannedMax = request.IsNewestFirst ? WorkSearch.ScannedMax : RecordListing.ScannedMax;
+        var page = await RecordListing.PageAsync(rows, order, request.Limit, scannedMax, Find);
+        var paused = await FindPausedAsync(page.Items);
+        var jobs = page.Items.Select(
+            found => JobDescriptions.Summarize(found.Key, found.Job, new ClassFacts(paused.Contains(found.Key.Kind), IsMissing: false)));
+        return new Page<JobDescription>([.. jobs], page.NextCursor);
+
+        Found? Find(StoredRecord row) => search.Match(row) is { } job ? new Found(row.Key, job) : null;
+    }
+
+    public async Task<Page<JobCount>> CountAsync(ListJobs request, CancellationToken cancellationToken)
+    {
+        var filter = JobConditions.Of(request with { Limit = RecordQuery.LimitMax });
+        var search = await JobSearch.BeginAsync(store, filter, cancellationToken);
+        if (RecordListing.Validate(search.Query) is { } invalid) return new Page<JobCount>([], Refusal: invalid);
+
+        // One tag is in the index: the user's, or else the tenant's. A legacy row needs that place for its status.
+        var hasTwoTags = search.Query.Tag is not null && (search.HasLegacyRows || (request.Tag is not null && Tenants.Current is not null));
+        var needsRows = hasTwoTags || request is not { Code: null, IsDue: null, AsOf: null };
+
+        // The index counts a row twice if it is converted meanwhile.
+        var counts = needsRows || search.HasLegacyRows ? await CountRowsAsync(search) : null;
+        if (!needsRows) counts ??= await CountInIndexAsync(search, filter.Statuses, cancellationToken);
+        if (counts is null) return new Page<JobCount>([], Refusal: TooManyToCheck);
+
+        var statuses = request.Status is { } only ? [only] : JobFacets.All;
+        return new Page<JobCount>([.. statuses.Select(status => new JobCount(status, counts.GetValueOrDefault(status)))]);
+    }
+
+    /// <summary>Returns null if there are too many.</summary>
+    private static async Task<Dictionary<JobStatus, long>?> CountRowsAsync(JobSearch search)
+    {
+        if (await search.Rows.AllAsync(WorkSearch.ScannedMax) is not { } rows) return null;
+        var counts = rows.Select(search.Match).OfType<JobState>().CountBy(job => job.Status);
+        return await counts.ToDictionaryAsync(count => count.Key, count => (long)count.Value);
+    }
+
+    private async Task<Dictionary<JobStatus, long>?> CountInIndexAsync(
+        JobSearch search, ImmutableArray<JobStatus> statuses, CancellationToken cancellationToken)
+    {
+        Dictionary<JobStatus, long> counts = [];
+        foreach (var status in statuses)
+        {
+            var legacy = search.HasLegacyRows ? await LegacyJobs.CountAsync(store, search.Query, status, cancellationToken) : 0;
+            counts[status] = legacy + await search.Rows.CountAsync(JobFacets.NameOf(status));
+        }
+
+        return counts;
+    }
+
+    /// <summary>Returns null if no index has the order, and the candidates are too many to sort.</summary>
+    private static async Task<IAsyncEnumerable<StoredRecord>?> NewestFirstAsync(JobSearch search, RecordPosition? after)
+    {
+        var order = RecordOrder.NewestFirst;
+        if (await search.Rows.ByStartAsync(order, after) is { } indexed) return indexed;
+        if (await search.Rows.AllAsync(WorkSearch.SortedMax) is not { } rows) return null;
+
+        // Only one page is kept, because the inputs can be large.
+        var limit = search.Query.Limit;
+        List<StoredRecord> first = [];
+        await foreach (var row in rows)
+        {
+            if (search.Match(row) is not { } job) continue;
+            var dated = row with { Start = WorkRows.SortKeyOf(job.StartedAt) };
+            if (after is null || order.Compare(dated.Position, after.Value) > 0) first.Add(dated);
+            if (first.Count > limit * 2) first = [.. first.Order<StoredRecord>(order).Take(limit)];
+        }
+
+        return first.Order<StoredRecord>(order).ToAsyncEnumerable();
+    }
+
+    /// <summary>Returns the kinds of the waiting jobs whose class is paused.</summary>
+    private async Task<HashSet<string>> FindPausedAsync(IEnumerable<Found> jobs)
+    {
+        var kinds = jobs.Where(found => found.Job.Outcome is null).Select(found => found.Key.Kind).Distinct().ToList();
+        var modes = await Task.WhenAll(kinds.Select(kind => pauses.ReadAsync(JobRules.NameOf(kind))));
+        return [.. kinds.Where((_, index) => modes[index] == ClassMode.Paused)];
+    }
+
+    private sealed record Found(RecordKey Key, JobState Job);
+}
