@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
+using Actors.Tests.Model.Claims;
 using Actors.Tests.Model.Payments;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
@@ -18,8 +19,8 @@ internal static class ModelCommand
         var seed = new Option<int?>("--seed") { Description = "The seed of the first history. [default: random]" };
         var postgres = new Option<bool>("--postgres") { Description = "Uses a PostgreSQL server of its own instead of memory." };
         var repeat = new Option<bool>("--repeat") { Description = "Runs the first history again and again, to meet a race in it." };
-        var world = new Option<string?>("--world") { Description = "Runs only the histories of one world. [default: both]" };
-        world.AcceptOnlyFromAmong(ProductModel.WorldName, PaymentModel.WorldName);
+        var world = new Option<string?>("--world") { Description = "Runs only the histories of one world. [default: all]" };
+        world.AcceptOnlyFromAmong(ProductModel.WorldName, PaymentModel.WorldName, ClaimModel.WorldName);
         var command = new RootCommand("Runs random histories over all features.") { minutes, seed, repeat, postgres, world };
         command.SetAction((parsed, _) => SearchAsync(
             TimeSpan.FromMinutes(parsed.GetValue(minutes)),
@@ -41,7 +42,7 @@ internal static class ModelCommand
         HeapBallast.Add();
         SuiteHosts.Configure();
         await using var server = usesPostgres ? new SharedPostgres() : null;
-        HistoryModel[] all = [new ProductModel(server), new PaymentModel()];
+        HistoryModel[] all = [new ProductModel(server), new PaymentModel(), new ClaimModel()];
         var models = Array.FindAll(all, model => world is null || model.Name == world);
         var broken = new ConcurrentDictionary<string, (HistoryModel Model, int Seed, Violation Violation)>();
         var running = Stopwatch.StartNew();

@@ -1,3 +1,4 @@
+using Actors.Tests.Model.Claims;
 using Actors.Tests.Model.Payments;
 using Actors.Tests.Storage;
 using Actors.Tests.Support;
@@ -20,6 +21,9 @@ public sealed class ProductModelTests(SharedPostgres postgres)
     [SecondTierData(2, 6)]
     public Task Sagas_agree_with_the_books_of_a_payment_provider(int firstSeed, int count)
         => RunAsync(new PaymentModel(), firstSeed, count);
+
+    [Fact]
+    public Task Three_silos_keep_the_rules_of_a_claim() => RunAsync(new ClaimModel(), firstSeed: 1, count: 2000);
 
     private static async Task RunAsync(HistoryModel model, int firstSeed, int count)
     {
