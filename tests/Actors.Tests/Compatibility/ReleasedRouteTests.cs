@@ -53,7 +53,7 @@ public sealed partial class ReleasedRouteTests(HttpNode node) : IClassFixture<Ht
            select $"{method} /{endpoint.RoutePattern.RawText!.Trim('/')}";
 
     // The last release's document calls these members deprecated, except a silo's defaults, of which only one set is left.
-    // A class of jobs lacks its numbers only for callers who got 403 before.
-    [GeneratedRegex(@"\b(holds|firstSeconds|factor|maxSeconds|codes|defaults)\b|GET /v1/job-classes: .* may now be missing")]
+    // A class of jobs lacks its numbers only for callers who got 403 before. No saga is a job any more.
+    [GeneratedRegex(@"\b(holds|firstSeconds|factor|maxSeconds|codes|defaults|jobStatus)\b|GET /v1/job-classes: .* may now be missing")]
     private static partial Regex DeliberateBreak();
 }

@@ -121,13 +121,14 @@ public sealed class KeyFailureTests : IAsyncLifetime
         var lease = await _host.Client.Locks.AcquireLeaseAsync("lock", request, TimeSpan.Zero, Cancel);
         var job = await EnqueueAsync(new HeldSync("old", "lock"));
         await Eventually.HoldsAsync(IsInLineAsync, "the job is in the line");
+        await _host.SettleAsync(cancellationToken: Cancel);
 
         await EnqueueAsync(new HeldSync("new", "lock"));
         Assert.True(await IsInLineAsync());
         await _host.Client.Locks.ReleaseLeaseAsync("lock", lease.LeaseId, Cancel);
         await StopAsync(job);
 
-        Assert.Equal(["old", "new"], _runs.TextsOf(Key));
+        Assert.Equal(["new"], _runs.TextsOf(Key));
 
         async Task<bool> IsInLineAsync() => (await _host.Client.Locks.DescribeAsync("lock", null, Cancel)).Waiting == 1;
     }

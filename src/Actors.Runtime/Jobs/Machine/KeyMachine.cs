@@ -40,11 +40,18 @@ internal static class KeyMachine
 
     private static JobDecision MergeWithCurrent(JobImage at, JobState job, NextRun run, bool replaces)
     {
-        if (replaces) return Write(at, KeyRuns.Make(at, job, run));
+        if (replaces) return Write(at, KeepLock(job, KeyRuns.Make(at, job, run)));
 
         // The run may have been executed in the time that a restore has lost. With its old key, services would ignore it.
         var isRestored = at.Record.IsVoid(job.Version);
         return Write(at, isRestored ? at.NewVersion(job) with { Nonce = run.Job.Nonce, ReceiptKey = null } : job);
+    }
+
+    /// <summary>Otherwise a key that is replaced often would never reach the front of its lock's line.</summary>
+    private static JobState KeepLock(JobState replaced, JobState job)
+    {
+        var needsSameLock = replaced.Hold is { } hold && hold.Lock == job.Lane && job.NextAttemptAt is null;
+        return needsSameLock ? job with { Hold = replaced.Hold, IsInLine = replaced.IsInLine, Releases = replaced.Releases } : job;
     }
 
     private static JobDecision MergeWithNext(JobImage at, JobState job, NextRun run, bool replaces)
