@@ -63,6 +63,8 @@ internal static class LegacyJobs
 
         // A job in the line of its lock has the time at which it would ask again. It asks at once instead, and keeps its place there.
         var delayEnd = row.AwaitedNews is null ? row.RetryAt : null;
+        var readyAt = row.Job.Place?.At ?? delayEnd ?? RetriedAt(row);
+        var retryAt = row.Attempts > 0 ? row.Job.NextAttemptAt : null;
         var isClaimed = outcome is null && row is { Driver: not null, RetryAt: null, Status: SagaStatus.Running, Job.IsQueued: false };
         var cancellation = row.History.FirstOrDefault(entry => entry.Op is "cancel" or "terminate");
         var version = row.Version == 0 ? stored.Version : row.Version;
@@ -79,7 +81,7 @@ internal static class LegacyJobs
             StartedAt = row.StartedAt,
             DueAt = row.DueAt,
             RunEarlyAt = row.History.FirstOrDefault(entry => entry.Op == "retry" && entry.At < row.DueAt)?.At,
-            ReadyAt = outcome is null ? row.Job.Place?.At ?? delayEnd ?? RetriedAt(row) : null,
+            ReadyAt = outcome is null ? readyAt : null,
             Lane = row.Job.Place?.Lock ?? hold?.Lock,
             HasChangedLane = row.Job.Place?.HasChangedLane is true,
             Claim = isClaimed ? new JobClaim(row.Driver!, stored.Version, row.CallSince) : null,
@@ -89,7 +91,7 @@ internal static class LegacyJobs
             Attempts = row.Attempts,
             Crashes = row.TakeOvers,
             FirstAttemptAt = row.InDoubt ? row.CallSince : null,
-            NextAttemptAt = outcome is null ? delayEnd ?? (row.Attempts > 0 ? row.Job.NextAttemptAt : null) : null,
+            NextAttemptAt = outcome is null ? delayEnd ?? retryAt : null,
             Error = ErrorOf(row),
             AwaitsBuild = row.Status == SagaStatus.Waiting,
             FailedAttempts = row.Job.FailedAttempts,

@@ -8,7 +8,7 @@ using Actors.Tests.Support;
 
 namespace Actors.Benchmarks.Jobs;
 
-/// <summary>One of the applications in Actors.Benchmarks.Apps, or WithActorsVariants, as a process.</summary>
+/// <summary>One of the applications in Actors.Benchmarks.Apps, as a process.</summary>
 /// <param name="name">Its name in the tables.</param>
 /// <param name="program">The path of its assembly.</param>
 internal sealed partial class JobApp(string name, string program) : ServerProcess("app")

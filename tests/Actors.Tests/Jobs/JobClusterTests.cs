@@ -140,6 +140,25 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
     }
 
     [Fact]
+    [SecondTier]
+    public async Task A_name_is_not_refused_while_the_only_silo_with_its_class_is_silent()
+    {
+        silos.LostLists.IsOn = true;
+        var worker = await silos.StartAsync(actors => actors.AddJob<SendReceipt>());
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, Web.SiloAddress);
+        var (request, _) = JobRequest.Read("receipt", "{}", new JobOptions { Id = "receipt" }, DateTimeOffset.UtcNow);
+
+        var enqueuing = OnWeb.Jobs.EnqueueAsync(request, at: null, Cancel);
+        await Eventually.HoldsAsync(() => silos.LostLists.Count > 2 || enqueuing.IsCompleted, "the call was repeated");
+        silos.LostLists.IsOn = false;
+
+        await enqueuing.WaitAsync(Eventually.DefaultTimeout, Cancel);
+        Errands.End("receipt");
+        await OnWeb.Jobs.UntilCountAsync("receipt", JobStatus.Succeeded, 1);
+        await silos.Cluster.StopSiloAsync(worker, Cancel);
+    }
+
+    [Fact]
     public async Task A_silo_without_the_class_stores_a_schedule_of_its_jobs()
     {
         RequestContext.Set(IPlacementDirector.PlacementHintKey, Web.SiloAddress);
@@ -154,6 +173,28 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
 
     internal sealed class SendInvoice(Errands errands, ILocalSiloDetails silo) : Errand<Invoice>(errands, silo);
 
+    internal sealed record Receipt;
+
+    internal sealed class SendReceipt(Errands errands, ILocalSiloDetails silo) : Errand<Receipt>(errands, silo);
+
+    /// <summary>While it is on, no silo tells another its job classes.</summary>
+    internal sealed class LostClassLists : IOutgoingGrainCallFilter
+    {
+        private volatile bool _isOn;
+        private int _count;
+
+        internal bool IsOn { get => _isOn; set => _isOn = value; }
+
+        internal int Count => Volatile.Read(ref _count);
+
+        public Task Invoke(IOutgoingGrainCallContext context)
+        {
+            if (!IsOn || context.InterfaceMethod.DeclaringType != typeof(IJobClassService)) return context.Invoke();
+            Interlocked.Increment(ref _count);
+            return Task.FromException(new TimeoutException("The silo is silent."));
+        }
+    }
+
     public sealed class Silos : IAsyncLifetime
     {
         private readonly ConcurrentQueue<Action<ActorsBuilder>> _builds = [];
@@ -161,6 +202,8 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
         internal Errands Errands { get; } = new();
 
         internal JobHost.ScopedLog Log { get; } = new();
+
+        internal LostClassLists LostLists { get; } = new();
 
         internal InProcessTestCluster Cluster { get; private set; } = null!;
 
@@ -170,7 +213,7 @@ public sealed class JobClusterTests(JobClusterTests.Silos silos) : IClassFixture
             builder.AddActors(actors =>
             {
                 Errands.AddTo(actors);
-                actors.Services.AddSingleton<ILoggerProvider>(Log);
+                actors.Services.AddSingleton<ILoggerProvider>(Log).AddSingleton<IOutgoingGrainCallFilter>(LostLists);
                 if (_builds.TryDequeue(out var build)) build(actors);
             });
             Cluster = builder.Build();

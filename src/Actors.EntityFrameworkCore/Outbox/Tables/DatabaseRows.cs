@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Globalization;
-using System.Linq.Expressions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Query;
 
@@ -17,8 +16,8 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
         => database.QueryAsync(
             (context, token) => which(RowsOf(context)).ExecuteUpdateAsync(set => Apply(change, set), token), cancellationToken);
 
-    public Task<int> DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
-        => database.QueryAsync((context, token) => RowsOf(context).Where(which).ExecuteDeleteAsync(token), cancellationToken);
+    public Task<int> DeleteAsync(Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, CancellationToken cancellationToken)
+        => database.QueryAsync((context, token) => which(RowsOf(context)).ExecuteDeleteAsync(token), cancellationToken);
 
     public async Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)
     {

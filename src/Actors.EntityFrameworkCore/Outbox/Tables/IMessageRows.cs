@@ -1,5 +1,3 @@
-using System.Linq.Expressions;
-
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Where the committed messages of an outbox are.</summary>
@@ -12,7 +10,7 @@ internal interface IMessageRows
         Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, MessageChange change, CancellationToken cancellationToken);
 
     /// <summary>Returns how many messages were deleted.</summary>
-    Task<int> DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken);
+    Task<int> DeleteAsync(Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, CancellationToken cancellationToken);
 
     Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken);
 

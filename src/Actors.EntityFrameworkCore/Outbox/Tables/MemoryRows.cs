@@ -1,5 +1,3 @@
-using System.Linq.Expressions;
-
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Copies of the messages that were committed to a database in memory, which the relay cannot read by itself.</summary>
@@ -22,9 +20,9 @@ internal sealed class MemoryRows : IMessageRows
         }
     }
 
-    public Task<int> DeleteAsync(Expression<Func<OutboxMessage, bool>> which, CancellationToken cancellationToken)
+    public Task<int> DeleteAsync(Func<IQueryable<OutboxMessage>, IQueryable<OutboxMessage>> which, CancellationToken cancellationToken)
     {
-        lock (_rows) return Task.FromResult(_rows.RemoveAll(which.Compile().Invoke));
+        lock (_rows) return Task.FromResult(_rows.RemoveAll(which(_rows.AsQueryable()).ToHashSet().Contains));
     }
 
     public Task<bool> HasDueAsync(DueRange due, CancellationToken cancellationToken)

@@ -72,7 +72,7 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
     internal async Task<bool> ChangeUntriedAsync(OutboxMessage message, MessageChange change, CancellationToken cancellationToken)
     {
         var changed = await Rows.UpdateAsync(
-            rows => rows.Where(row => row.Sequence == message.Sequence && row.Id == message.Id && row.RetryAt == null && row.Attempts == 0),
+            rows => Untried(rows).Where(row => row.Sequence == message.Sequence && row.Id == message.Id),
             change,
             cancellationToken).ConfigureAwait(false);
         return changed > 0;
@@ -84,12 +84,12 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
         var sequences = messages.ConvertAll(message => message.Sequence);
         var ids = messages.ConvertAll(message => message.Id);
         return Rows.DeleteAsync(
-            row => sequences.Contains(row.Sequence) && ids.Contains(row.Id) && row.RetryAt == null && row.Attempts == 0, cancellationToken);
+            rows => Untried(rows).Where(row => sequences.Contains(row.Sequence) && ids.Contains(row.Id)), cancellationToken);
     }
 
     /// <summary>Deletes a message, with the copies that a retry has made of it.</summary>
     internal Task DeleteAsync(OutboxMessage message, CancellationToken cancellationToken)
-        => Rows.DeleteAsync(row => row.Id == message.Id, cancellationToken);
+        => Rows.DeleteAsync(rows => rows.Where(row => row.Id == message.Id), cancellationToken);
 
     /// <summary>
     /// Stores a failure. Returns false if another process has delivered the message or set it aside, or an operator has begun it again.
@@ -127,6 +127,9 @@ internal sealed class OutboxTable(OutboxDatabase database, MemoryRows memory)
         => Rows.UpdateAsync(rows => rows.Where(row => row.Id == message.Id), change, cancellationToken);
 
     private static IQueryable<OutboxMessage> Waiting(IQueryable<OutboxMessage> rows) => rows.Where(row => row.DueAt < Never);
+
+    private static IQueryable<OutboxMessage> Untried(IQueryable<OutboxMessage> rows)
+        => rows.Where(row => row.RetryAt == null && row.Attempts == 0);
 
     /// <summary>
     /// Only the index of the targets has this order. With an equality or a range of due times, PostgreSQL can choose another one, and read

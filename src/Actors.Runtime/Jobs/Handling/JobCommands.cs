@@ -113,9 +113,11 @@ internal sealed class JobCommands(
     private async Task<JobReply> WakeAsync(JobCell cell)
     {
         var mayBePulled = await MayBePulledAsync(cell);
-        var result = await owners.DecideAsync(cell, at => JobMachine.Wake(at, owners.FateOf(cell, at), mayBePulled));
+        var result = await owners.DecideAsync(cell, Wake);
         await runner.FollowAsync(cell, result);
         return new JobReply { Owner = result.Owner };
+
+        JobDecision Wake(JobImage at) => JobMachine.Wake(at, at.FateOfClaim(hasRun: runner.Find(cell.Key) is not null), mayBePulled);
     }
 
     private async Task<JobReply> NotifyAsync(JobCell cell, string holdId)

@@ -2,10 +2,8 @@ using Actors.Records;
 
 namespace Actors.Jobs;
 
-/// <summary>
-/// Says who has a claim, and leaves the decisions about a claimed job to that silo. Use it only on the <see cref="JobLoop"/>.
-/// </summary>
-internal sealed class JobOwners(JobSilos silos, JobRunner runner)
+/// <summary>Leaves the decisions about a claimed job to the silo that has the claim. Use it only on the <see cref="JobLoop"/>.</summary>
+internal sealed class JobOwners(JobSilos silos)
 {
     /// <summary>Applies a caller's decision, unless another silo that lives has claimed the job. The result then names that silo.</summary>
     internal async Task<JobResult> DecideAsync(
@@ -19,19 +17,7 @@ internal sealed class JobOwners(JobSilos silos, JobRunner runner)
             => FindOther(at) is { } owner ? Decide.Keep<JobState, JobResult>(new JobResult(at.Job) { Owner = owner }) : decide(at);
     }
 
-    /// <summary>Returns the other silo that has claimed a job, unless it has ended; or null. Silence decides nothing.</summary>
-    internal SiloAddress? FindOther(JobImage at)
-    {
-        if (at.Job?.Claim is not { } claim || claim.Silo == at.Policy.Silo) return null;
-        var silo = SiloAddress.FromParsableString(claim.Silo);
-        return silos.HasEnded(silo) ? null : silo;
-    }
+    private SiloAddress? FindOther(JobImage at) => at.FindOwner(HasEnded) is { } owner ? SiloAddress.FromParsableString(owner) : null;
 
-    /// <summary>Returns what has become of a claim for which <see cref="FindOther"/> has found no silo.</summary>
-    internal ClaimFate FateOf(JobCell cell, JobImage at)
-    {
-        if (at.Job?.Claim is not { } claim) return ClaimFate.Dropped;
-        if (claim.Silo != at.Policy.Silo) return ClaimFate.Crashed;
-        return runner.Find(cell.Key) is null ? ClaimFate.Dropped : ClaimFate.Running;
-    }
+    private bool HasEnded(string silo) => silos.HasEnded(SiloAddress.FromParsableString(silo));
 }

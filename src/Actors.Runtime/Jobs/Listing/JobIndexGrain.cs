@@ -50,7 +50,9 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : Wor
         if (RecordListing.Validate(search.Query) is { } invalid) return new Page<JobCount>([], Refusal: invalid);
 
         // One tag is in the index: the user's, or else the tenant's. A legacy row needs that place for its status.
-        var hasTwoTags = search.Query.Tag is not null && (search.HasLegacyRows || (request.Tag is not null && Tenants.Current is not null));
+        var hasTagOfTenant = request.Tag is not null && Tenants.Current is not null;
+        var hasTagOfLegacy = search.Query.Tag is not null && search.HasLegacyRows;
+        var hasTwoTags = hasTagOfTenant || hasTagOfLegacy;
         var needsRows = hasTwoTags || request is not { Code: null, IsDue: null, AsOf: null };
 
         // The index counts a row twice if it is converted meanwhile.

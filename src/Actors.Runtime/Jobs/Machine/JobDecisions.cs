@@ -19,6 +19,22 @@ internal readonly record struct JobImage(RecordImage<JobState> Record, Moment No
     /// <summary>Whether a claim is this silo's, and no restore has come since.</summary>
     public bool IsOwn([NotNullWhen(true)] JobClaim? claim) => claim?.Silo == Policy.Silo && !Record.IsVoid(claim.Version);
 
+    /// <summary>Returns the other silo that has claimed the job, unless it has ended; or null. Silence decides nothing.</summary>
+    public string? FindOwner(Func<string, bool> hasEnded)
+    {
+        if (Job?.Claim is not { } claim || claim.Silo == Policy.Silo) return null;
+        return hasEnded(claim.Silo) ? null : claim.Silo;
+    }
+
+    /// <summary>Returns what has become of a claim for which <see cref="FindOwner"/> has found no silo.</summary>
+    /// <param name="hasRun">Whether this silo works on the job.</param>
+    public ClaimFate FateOfClaim(bool hasRun)
+    {
+        if (Job?.Claim is not { } claim) return ClaimFate.Dropped;
+        if (claim.Silo != Policy.Silo) return ClaimFate.Crashed;
+        return hasRun ? ClaimFate.Running : ClaimFate.Dropped;
+    }
+
     /// <summary>Returns the job with the version of this decision.</summary>
     public JobState NewVersion(JobState job) => job with { Version = Record.VersionAfter(), UpdatedAt = Now.Utc };
 }

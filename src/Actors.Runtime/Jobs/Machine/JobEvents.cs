@@ -11,7 +11,7 @@ internal static class JobEvents
     internal const string Retried = "saga-retried";
     internal const string Cancelled = "saga-cancelled";
 
-    /// <summary>Makes an event with the trace and the context of the job, whoever has caused it.</summary>
+    /// <summary>Makes an event with the trace and the context of the job, and not those of the call that has caused it.</summary>
     public static RecordEvent Of(string type, JobState job)
         => new(type, new JobChanged(StatusOf(job), StepOf(job), ErrorOf(job))) { Metadata = job.Metadata ?? new Metadata() };
 

@@ -117,12 +117,7 @@ internal sealed class ClaimSteps(ClaimWorld world)
         if (world.Row.DueAt is not { } due || due > world.Now) return;
 
         var silo = world.Route(index);
-        var fate = world.Row.Job?.Claim switch
-        {
-            null => ClaimFate.Dropped,
-            { } claim when claim.Silo != silo.Name => ClaimFate.Crashed,
-            _ => silo.Run is null ? ClaimFate.Dropped : ClaimFate.Running,
-        };
+        var fate = world.ImageOf(silo, world.Row.Image).FateOfClaim(hasRun: silo.Run is not null);
         Judge.Swept(world.Answer(silo, at => JobMachine.Wake(at, fate, mayBePulled: choice % 5 != 1)));
         if (world.Row.Job?.Releases is { } owed) Judge.Waited(world.Answer(silo, at => HoldMachine.NoteReleased(at, owed)));
     }

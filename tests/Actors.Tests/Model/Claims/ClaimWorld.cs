@@ -64,7 +64,13 @@ internal sealed class ClaimWorld(bool hasKey, bool hasHold)
     }
 
     /// <summary>Returns the silo that executes a command: the one with the claim, unless it has ended.</summary>
-    internal ClaimSilo Route(int first) => Array.Find(Silos, silo => silo.Name == Row.Job?.Claim?.Silo) ?? Silos[first];
+    internal ClaimSilo Route(int first)
+    {
+        var owner = ImageOf(Silos[first], Row.Image).FindOwner(hasEnded: name => Find(name) is null);
+        return Find(owner) ?? Silos[first];
+
+        ClaimSilo? Find(string? name) => Array.Find(Silos, silo => silo.Name == name);
+    }
 
     /// <summary>Ends a silo in the membership table, and starts its next generation.</summary>
     internal void Replace(int index)
