@@ -8,7 +8,9 @@ internal static class WriteRules
 {
     internal const int RequestIdLengthMax = 512;
     private const int FacetLengthMax = 512;
-    private const int TagsMax = 32;
+
+    // The row of a job's key has those of two runs, each with 16 of its own and 8 of its context.
+    private const int TagsMax = 48;
 
     // More than any use needs, and within the range of every database's calendar.
     private static readonly TimeSpan FarthestMax = TimeSpan.FromDays(36_500);

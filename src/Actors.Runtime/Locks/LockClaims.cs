@@ -243,8 +243,8 @@ internal sealed partial class LockClaims(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Semaphore '{Name}' has {Size} permits, but '{Owner}' declares {Asked}. A saga sets the size only while the semaphore "
-            + "is idle. To change it now, call SetPermitsAsync.")]
+        Message = "Semaphore '{Name}' has {Size} permits, but '{Owner}' declares {Asked}. A request sets the size only while the "
+            + "semaphore is idle. To change it now, call SetPermitsAsync.")]
     private partial void LogOtherSize(string name, int size, string owner, int asked);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Lock '{Name}' could not notify '{Owner}' of its grant. It will try again.")]

@@ -66,7 +66,7 @@ public abstract partial class RecordDatabaseSpec
         await RefusedAsync(Insert(key, state: "\"\0\""), "NUL");
         await RefusedAsync(Insert(key, state: "\"\uD83D\""), "surrogate");
         await RefusedAsync(Insert(key) with { Tags = ["\uDE00"] }, "surrogate");
-        await RefusedAsync(Insert(key) with { Tags = [.. Enumerable.Repeat("t", 33)] }, "tags");
+        await RefusedAsync(Insert(key) with { Tags = [.. Enumerable.Repeat("t", 49)] }, "tags");
         await RefusedAsync(Insert(key) with { VersionStep = 0 }, "step");
         await RefusedAsync(Insert(key) with { Receipts = [Receipt("r"), Receipt("r")] }, "same request id");
         await RefusedAsync(Insert(key) with { Due = DueChange.In(TimeSpan.MaxValue) }, "due");

@@ -149,7 +149,10 @@ internal sealed partial class JobIntake(
         }
 
         run?.Abandon();
-        runner.Follow(cell, result);
+
+        // A merge with a run that waits would send the queue's cursor back over the whole backlog.
+        var hasStayed = result.Before?.Place is { } place && place == result.Job?.Place;
+        if (!hasStayed) runner.Follow(cell, result);
         if (cell.Class is null && result.HasStarted) WarnOfMissingClass(cell);
         return result;
     }

@@ -230,6 +230,10 @@ internal sealed record KeyState
 /// <param name="Version">The row's version at the enqueue, which tells whether the store was restored since.</param>
 internal sealed record NextRun(NewJob Job, DateTimeOffset EnqueuedAt, long Version)
 {
+    /// <summary>Whether it was enqueued with Replace, so that the current run makes no further attempt.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Replaces { get; init; }
+
     internal DateTimeOffset DueAt => Job.DueAt ?? EnqueuedAt;
 }
 

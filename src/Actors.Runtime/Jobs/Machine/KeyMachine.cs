@@ -14,7 +14,7 @@ internal static class KeyMachine
     {
         if (at.Job is not { } job) return JobMachine.Create(at, enqueued, new KeyState { EnqueuedAt = at.Now.Utc }, claims);
 
-        var run = new NextRun(enqueued, at.Now.Utc, at.Record.VersionAfter());
+        var run = new NextRun(enqueued, at.Now.Utc, at.Record.VersionAfter()) { Replaces = replaces };
         if (job.IsFinal) return Created(Begin(at, job, run));
         if (job.Key is not { } key) return Refuse(at, JobErrors.KeyIsId);
 
@@ -40,17 +40,20 @@ internal static class KeyMachine
 
     private static JobDecision MergeWithCurrent(JobImage at, JobState job, NextRun run, bool replaces)
     {
-        if (replaces) return Write(at, KeepLock(job, KeyRuns.Make(at, job, run)));
+        if (replaces) return Write(at, KeepPlace(job, KeyRuns.Make(at, job, run)));
 
         // The run may have been executed in the time that a restore has lost. With its old key, services would ignore it.
         var isRestored = at.Record.IsVoid(job.Version);
         return Write(at, isRestored ? at.NewVersion(job) with { Nonce = run.Job.Nonce, ReceiptKey = null } : job);
     }
 
-    /// <summary>Otherwise a key that is replaced often would never reach the front of its lock's line.</summary>
-    private static JobState KeepLock(JobState replaced, JobState job)
+    /// <summary>Otherwise a key that is replaced often would never reach the front of a backlog, or of its lock's line.</summary>
+    private static JobState KeepPlace(JobState replaced, JobState job)
     {
-        var needsSameLock = replaced.Hold is { } hold && hold.Lock == job.Lane && job.NextAttemptAt is null;
+        if (job.NextAttemptAt is not null) return job;
+        if (replaced.PlaceAt < job.PlaceAt) job = job with { ReadyAt = replaced.PlaceAt };
+
+        var needsSameLock = replaced.Hold is { } hold && hold.Lock == job.Lane;
         return needsSameLock ? job with { Hold = replaced.Hold, IsInLine = replaced.IsInLine, Releases = replaced.Releases } : job;
     }
 

@@ -7,8 +7,8 @@ namespace Actors.Jobs;
 internal static class KeyRuns
 {
     /// <summary>
-    /// Returns the run that follows if it has its turn, or null. A run that has failed keeps its retries, and stays failed, only as long as
-    /// they come before the next run.
+    /// Returns the run that follows if it has its turn, or null. A run keeps its retries only if they come before the next run, and that
+    /// does not replace it. One that has failed stays until the next run is due.
     /// </summary>
     public static NextRun? FindNext(JobState job, DateTimeOffset now)
     {
@@ -16,7 +16,7 @@ internal static class KeyRuns
         if (job.IsFinal) return next;
         if (job.Outcome == JobStatus.Failed) return next.DueAt <= now ? next : null;
 
-        var comesFirst = next.DueAt <= now || next.DueAt <= job.PlaceAt;
+        var comesFirst = next.Replaces || next.DueAt <= now || next.DueAt <= job.PlaceAt;
         return WaitsForRetry(job) && comesFirst ? next : null;
     }
 

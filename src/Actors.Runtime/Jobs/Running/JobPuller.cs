@@ -26,6 +26,9 @@ internal sealed class JobPuller(
     private int _isPollDue;
     private long _turns;
     private bool _hasFailed;
+    private LogLevel _failureLevel;
+
+    protected override LogLevel FailureLevel => _failureLevel;
 
     private JobBacklogs Backlogs => silo.Backlogs;
 
@@ -63,6 +66,9 @@ internal sealed class JobPuller(
     protected override void OnFailed(Exception exception)
     {
         _hasFailed = true;
+
+        // In every deployment, the queue's grain leaves with its silo.
+        _failureLevel = exception is SiloUnavailableException ? LogLevel.Debug : LogLevel.Warning;
         base.OnFailed(exception);
     }
 
