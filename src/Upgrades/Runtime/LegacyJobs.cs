@@ -47,6 +47,28 @@ internal static class LegacyJobs
     internal static Task<long> CountAsync(StoreListings store, RecordQuery query, JobStatus status, CancellationToken cancellationToken)
         => store.AskAsync(one => one.CountAsync(query with { Tag = TagOf(status) }, cancellationToken));
 
+    /// <summary>Counts the jobs of a search without a tag, in both formats. A row that is converted meanwhile counts once.</summary>
+    internal static async Task<Dictionary<JobStatus, long>> CountWithCurrentAsync(
+        StoreListings store, JobSearch search, CancellationToken cancellationToken)
+    {
+        // In other kinds, their statuses are those of sagas.
+        var kinds = (await WorkRows.FindFirstRowsAsync(store, Tag, cancellationToken)).Select(first => first.Key.Kind).ToHashSet();
+        var counts = JobFacets.Sum(await search.Rows.CountByStatusAsync(), StatusOfRows);
+
+        // Only their tags tell these from the jobs that are scheduled.
+        foreach (var status in new[] { JobStatus.Running, JobStatus.Retrying })
+        {
+            var count = await CountAsync(store, search.Query, status, cancellationToken);
+            counts[status] += count;
+            counts[JobStatus.Scheduled] -= count;
+        }
+
+        return counts;
+
+        JobStatus? StatusOfRows(StatusCount some)
+            => JobFacets.Read(some.Status) ?? (kinds.Contains(some.Kind) ? StatusOf(some.Status) : null);
+    }
+
     /// <summary>Returns the status that a count of their rows stands for. It takes a job that runs for one that is about to.</summary>
     internal static JobStatus StatusOf(string stored) => JobFacets.All.FirstOrDefault(status => StatusesOf(status).Contains(stored));
 

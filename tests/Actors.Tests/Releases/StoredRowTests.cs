@@ -94,6 +94,31 @@ public sealed class StoredRowTests(SharedPostgres postgres)
     }
 
     [Fact]
+    public async Task Jobs_are_counted_before_their_conversion_and_sagas_are_not()
+    {
+        const string file = "0.7.0/sqlite.db.gz";
+        using var copy = await StoreCopy.OfAsync(file, postgres);
+        var options = new RecordStoreOptions { SecretKeys = [Recording.Of(file).Settings["Actors__Storage__SecretKeys__0"]] };
+        await using var store = new RecordStore([copy.CreateDatabase()], options, TimeProvider.System);
+        await store.MigrateAsync(Cancel);
+        var rows = await store.ListAsync(WorkRows.Everything with { Limit = RecordQuery.LimitMax }, Cancel);
+        var expected = rows.Where(WorkRows.IsJob).CountBy(row => LegacyJobs.Read(row)!.Status)
+            .ToDictionary(count => count.Key, count => (long)count.Value);
+        var saga = JobRules.NameOf(rows.First(row => !WorkRows.IsJob(row)).Key.Kind);
+
+        Assert.Equal(JobFacets.All.Length, expected.Count);
+        Assert.Equal(expected, await CountAsync(new ListJobs()));
+        Assert.Equal(0, (await CountAsync(new ListJobs { Name = saga })).Values.Sum());
+
+        async Task<Dictionary<JobStatus, long>> CountAsync(ListJobs list)
+        {
+            var listings = new StoreListings(store);
+            var search = await JobSearch.BeginAsync(listings, JobConditions.Of(list), Cancel);
+            return await LegacyJobs.CountWithCurrentAsync(listings, search, Cancel);
+        }
+    }
+
+    [Fact]
     [Trait("Category", "Record")]
     public void The_recording_covers_the_state_of_every_grain()
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Actors.Attempts;
 using Actors.Hosting;
 using Actors.Records;
@@ -55,9 +54,7 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : Wor
         var hasTwoTags = hasTagOfTenant || hasTagOfLegacy;
         var needsRows = hasTwoTags || request is not { Code: null, IsDue: null, AsOf: null };
 
-        // The index counts a row twice if it is converted meanwhile.
-        var counts = needsRows || search.HasLegacyRows ? await CountRowsAsync(search) : null;
-        if (!needsRows) counts ??= await CountInIndexAsync(search, filter.Statuses, cancellationToken);
+        var counts = needsRows ? await CountRowsAsync(search) : await CountInIndexAsync(search, request.Status, cancellationToken);
         if (counts is null) return new Page<JobCount>([], Refusal: TooManyToCheck);
 
         var statuses = request.Status is { } only ? [only] : JobFacets.All;
@@ -72,17 +69,12 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : Wor
         return await counts.ToDictionaryAsync(count => count.Key, count => (long)count.Value);
     }
 
-    private async Task<Dictionary<JobStatus, long>?> CountInIndexAsync(
-        JobSearch search, ImmutableArray<JobStatus> statuses, CancellationToken cancellationToken)
+    /// <summary>Reads each class with one statement, so that a job which changes its status meanwhile counts once.</summary>
+    private async Task<Dictionary<JobStatus, long>> CountInIndexAsync(JobSearch search, JobStatus? only, CancellationToken cancellation)
     {
-        Dictionary<JobStatus, long> counts = [];
-        foreach (var status in statuses)
-        {
-            var legacy = search.HasLegacyRows ? await LegacyJobs.CountAsync(store, search.Query, status, cancellationToken) : 0;
-            counts[status] = legacy + await search.Rows.CountAsync(JobFacets.NameOf(status));
-        }
-
-        return counts;
+        if (search.HasLegacyRows) return await LegacyJobs.CountWithCurrentAsync(store, search, cancellation);
+        if (only is { } status) return new() { [status] = await search.Rows.CountAsync(JobFacets.NameOf(status)) };
+        return JobFacets.Sum(await search.Rows.CountByStatusAsync(), some => JobFacets.Read(some.Status));
     }
 
     /// <summary>Returns null if no index has the order, and the candidates are too many to sort.</summary>

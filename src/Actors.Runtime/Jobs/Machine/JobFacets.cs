@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Actors.Attempts;
 using Actors.Records;
 using Actors.Sagas;
+using Actors.Storage;
 
 namespace Actors.Jobs;
 
@@ -27,6 +28,13 @@ internal static class JobFacets
 
     /// <summary>Returns the status of a job's row; null for any other.</summary>
     internal static JobStatus? Read(string status) => All.Cast<JobStatus?>().FirstOrDefault(one => Names[one!.Value] == status);
+
+    /// <summary>Adds up counts of rows for each status. Those for which <paramref name="statusOf"/> finds none are left out.</summary>
+    internal static Dictionary<JobStatus, long> Sum(List<StatusCount> counts, Func<StatusCount, JobStatus?> statusOf)
+    {
+        var byStatus = counts.ToLookup(statusOf, some => some.Count);
+        return All.ToDictionary(status => status, status => byStatus[status].Sum());
+    }
 
     /// <summary>Returns the status that events, metrics and the filters of purges give a job. They share those of sagas.</summary>
     internal static SagaStatus SharedStatusOf(JobState job)
