@@ -43,6 +43,14 @@ internal sealed record Recording(string? Release, DateOnly MadeOn, Dictionary<st
     internal Recording Where(Func<Story, bool> isKept)
         => this with { Stories = Stories.Where(story => isKept(story.Value)).ToDictionary() };
 
+    /// <summary>Replaces each <c>"{name}"</c> in the stories with its number.</summary>
+    internal Recording With(IReadOnlyDictionary<string, long> numbers)
+    {
+        var json = JsonSerializer.Serialize(this, Json);
+        foreach (var (name, number) in numbers) json = json.Replace($"\"{{{name}}}\"", $"{number}", StringComparison.Ordinal);
+        return JsonSerializer.Deserialize<Recording>(json, Json)!;
+    }
+
     private static TheoryDataRow<string> RowOf(string store)
     {
         var row = new TheoryDataRow<string>(store);
@@ -84,4 +92,7 @@ internal sealed record StoryStep(string Send, int Status)
 
     /// <summary>The member of the response's first item that replaces <c>{kept}</c> in the story's later requests.</summary>
     public string? Keeps { get; init; }
+
+    /// <summary>Names for numbers of the response, each with its path, such as <c>holders.0.fencingToken</c>.</summary>
+    public Dictionary<string, string>? Learns { get; init; }
 }

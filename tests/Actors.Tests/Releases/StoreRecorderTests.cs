@@ -24,10 +24,10 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
     {
         var shape = StoreShape.Named(name);
         using var filled = await shape.EmptyAsync(postgres);
-        await FillAsync(filled.Databases);
+        var tokens = await FillAsync(filled.Databases);
         await AgeDoubtsAsync(filled.Databases);
 
-        var folder = await SaveAsync(shape, filled, _scenario);
+        var folder = await SaveAsync(shape, filled, _scenario.With(tokens));
         if (withBackup) BackupCommand.Run(filled.Location, Path.Combine(folder, shape.Backup), TestLocation.Silent);
 
         await shape.PlayAsync(folder, postgres);
@@ -84,7 +84,8 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
     }
 
     /// <summary>Fills the first database, moves half of its slots to the second if there is one, and kills the silo.</summary>
-    private async Task FillAsync(StoreCopy[] databases)
+    /// <returns>The tokens and terms that the silo has granted.</returns>
+    private async Task<IReadOnlyDictionary<string, long>> FillAsync(StoreCopy[] databases)
     {
         // Started on two empty databases, a silo would use both at once.
         await using (var founder = new RecordStore([databases[0].CreateDatabase()], new RecordStoreOptions(), TimeProvider.System))
@@ -100,6 +101,7 @@ public sealed class StoreRecorderTests(SharedPostgres postgres)
         await player.PlayAsync(FillsOf(_scenario.Where(story => !story.FillsLast)));
         if (databases is [_, var spare]) await player.PlayAsync(await AddingAsync(spare));
         await player.PlayAsync(FillsOf(_scenario.Where(story => story.FillsLast)));
+        return player.Learned;
     }
 
     /// <summary>Makes the doubts two days older, so that their stories are the same on the day of the recording and ever after.</summary>

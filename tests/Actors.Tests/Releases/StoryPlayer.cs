@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.ServerSentEvents;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -11,6 +12,9 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
     // Many stories wait ten seconds for the leases of a dead subscriber, and each request costs processor time.
     private const int QuickTries = 10;
     private static readonly TimeSpan SlowPause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The numbers that the steps have named so far.</summary>
+    internal ConcurrentDictionary<string, long> Learned { get; } = new();
 
     /// <summary>Plays the stories whose data has not expired. Fails with the first difference of each.</summary>
     internal async Task PlayAsync(IReadOnlyDictionary<string, Story> stories)
@@ -84,16 +88,19 @@ internal sealed class StoryPlayer(HttpClient http, string? ownerToken = null)
             return $"the status is {(int)response.StatusCode}, not {step.Status}: {await response.Content.ReadAsStringAsync(cancel)}";
         }
 
-        if (step.Has is null) return null;
+        if (step.Has is null && step.Learns is null) return null;
         var body = await response.Content.ReadAsStreamAsync(cancel);
         var actual = step.Events > 0
             ? await ReadEventsAsync(body, step.Events, cancel)
             : await JsonNode.ParseAsync(body, cancellationToken: cancel);
-        if (JsonPattern.Differences(step.Has, actual).FirstOrDefault() is { } difference) return difference;
+        if (JsonPattern.Differences(step.Has ?? new JsonObject(), actual).FirstOrDefault() is { } difference) return difference;
 
         if (step.Keeps is { } member) keep($"{actual!["items"]![0]![member]}");
+        foreach (var (name, path) in step.Learns ?? []) Learned[name] = (long)path.Split('.').Aggregate(actual!, Descend);
         return null;
     }
+
+    private static JsonNode Descend(JsonNode parent, string name) => int.TryParse(name, out var index) ? parent[index]! : parent[name]!;
 
     /// <summary>When a recorded doubt has expired, only an operator who names its step can repeat the call.</summary>
     private async Task<StoryStep> ConfirmExpiredDoubtAsync(StoryStep step)
