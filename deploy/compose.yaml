@@ -47,7 +47,7 @@ x-member: &member
 
 x-silo: &silo
   <<: *node
-  image: actors-silo:0.8.0
+  image: actors-silo:0.9.0
   # Only silo-1 builds the image, because concurrent builds of one tag can fail.
   pull_policy: never
   secrets: [owner-token, secret-key]
@@ -55,7 +55,7 @@ x-silo: &silo
 
 x-front: &front
   <<: *node
-  image: actors-client:0.8.0
+  image: actors-client:0.9.0
   # Only front-1 builds the image, because concurrent builds of one tag can fail.
   pull_policy: never
   secrets: [owner-token]

@@ -1,5 +1,5 @@
 # The command 'actors' with pg_dump and pg_restore, for backups.
-# Build from the root of the repository: docker build -f deploy/images/cli.Dockerfile -t actors-cli:0.8.0 .
+# Build from the root of the repository: docker build -f deploy/images/cli.Dockerfile -t actors-cli:0.9.0 .
 FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
 ARG TARGETARCH
 USER app

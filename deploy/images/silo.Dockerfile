@@ -1,4 +1,4 @@
-# Build from the root of the repository: docker build -f deploy/images/silo.Dockerfile -t actors-silo:0.8.0 .
+# Build from the root of the repository: docker build -f deploy/images/silo.Dockerfile -t actors-silo:0.9.0 .
 # Nothing runs as root, neither the build nor the result. The result has no shell and no package manager.
 FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
 ARG TARGETARCH

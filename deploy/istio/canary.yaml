@@ -38,7 +38,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: client
-          image: actors-client:0.8.0
+          image: actors-client:0.9.0
           ports:
             - {name: http, containerPort: 7400}
           envFrom:

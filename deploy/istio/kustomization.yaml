@@ -8,4 +8,4 @@ resources:
 images:
   - name: actors-client
     newName: registry.example.com/actors-client
-    newTag: 0.8.0
+    newTag: 0.9.0

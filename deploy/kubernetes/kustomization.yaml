@@ -12,7 +12,7 @@ resources:
 images:
   - name: actors-silo
     newName: registry.example.com/actors-silo
-    newTag: 0.8.0
+    newTag: 0.9.0
   - name: actors-client
     newName: registry.example.com/actors-client
-    newTag: 0.8.0
+    newTag: 0.9.0

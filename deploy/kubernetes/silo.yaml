@@ -78,7 +78,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: silo
-          image: actors-silo:0.8.0
+          image: actors-silo:0.9.0
           ports:
             - {name: http, containerPort: 7400}
             - {name: silo, containerPort: 11111}

@@ -10,7 +10,7 @@ internal sealed record PreviousRelease(string Commit, string ReportedVersion)
 {
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    internal static PreviousRelease Last { get; } = new("733471287132b7619c5a685424eec270e9c6d198", "0.7.0");
+    internal static PreviousRelease Last { get; } = new("aafec186e206959c1d5586b862c0fb35850128b8", "0.8.0");
 
     internal string SiloFolder => Path.Combine(Repository.Root, "artifacts", "other-builds", Commit);
 

@@ -23,7 +23,7 @@ public sealed class ChartValueTests
     [InlineData("networkPolicy: {egressPorts: [70000]}", "/networkPolicy/egressPorts/0")]
     [InlineData("backup: {keep: 0}", "/backup/keep")]
     [InlineData("backup: {schedule: nightly}", "/backup/schedule")]
-    [InlineData("backup: {image: 'actors-cli:0.8.0'}", "Backups need backup.image and backup.claim")]
+    [InlineData("backup: {image: 'actors-cli:0.9.0'}", "Backups need backup.image and backup.claim")]
     [InlineData("{front: {image: 'web:1'}, tls: {siloSecret: mine}}", "Set both tls.siloSecret and tls.frontSecret")]
     [InlineData("settings: {DOTNET_GCHeapHardLimit: 0x20000000}", "want string")]
     [InlineData("settings: {'Actors:Http:AllowUnauthenticated': 'true'}", "Actors:Http:AllowUnauthenticated")]

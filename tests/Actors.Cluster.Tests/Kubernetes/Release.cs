@@ -7,11 +7,11 @@ namespace Actors.Cluster.Tests.Kubernetes;
 /// <summary>A release of the chart, named "actors", in a namespace of its own with restricted Pod Security.</summary>
 internal sealed class Release(ControlPlane cluster, string space)
 {
-    public const string SiloImage = "silo.image=registry.example.com/actors-silo:0.8.0";
+    public const string SiloImage = "silo.image=registry.example.com/actors-silo:0.9.0";
 
-    public const string FrontImage = "front.image=registry.example.com/actors-client:0.8.0";
+    public const string FrontImage = "front.image=registry.example.com/actors-client:0.9.0";
 
-    public const string Backups = "backup.image=registry.example.com/actors-cli:0.8.0,backup.claim=backups";
+    public const string Backups = "backup.image=registry.example.com/actors-cli:0.9.0,backup.claim=backups";
 
     public string OwnerToken { get; } = RandomNumberGenerator.GetHexString(64);
 

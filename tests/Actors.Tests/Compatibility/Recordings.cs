@@ -43,10 +43,10 @@ internal static class Recordings
     internal static void Write(string file, IEnumerable<string> lines)
         => Write(file, string.Join('\n', lines.Distinct().Order(StringComparer.Ordinal)));
 
-    /// <summary>Fails unless this build has every line that the last release recorded, except those that it has given up.</summary>
-    internal static void AssertKept(string file, IEnumerable<string> current, Func<string, bool>? isKept = null)
+    /// <summary>Fails unless this build has every line that the last release recorded.</summary>
+    internal static void AssertKept(string file, IEnumerable<string> current)
     {
-        var released = File.ReadAllLines(PathOf(Last, file)).Where(isKept ?? (_ => true)).ToList();
+        var released = File.ReadAllLines(PathOf(Last, file));
         Assert.NotEmpty(released);
         AssertNoBreaks(file, released.Except(current).Select(line => $"gone or changed: {line}"));
     }

@@ -4,21 +4,13 @@ public sealed class ReleasedCommandTests(CommandHelp help) : IClassFixture<Comma
 {
     private const string CommandsFile = "commands.json";
 
-    /// <summary>Each has its step in docs/upgrading.md.</summary>
-    private static readonly string[] DeliberateBreaks =
-    [
-        "actors subscription seek: --to is now required",
-        "actors store restore: --paused is gone",
-        "actors store restored: --paused is gone",
-    ];
-
     [Fact]
     public void Every_released_command_line_is_accepted()
     {
         var released = ActorsJson.Read<Dictionary<string, CommandSyntax>>(Recordings.Read(Recordings.Last, CommandsFile));
         Assert.NotEmpty(released);
         var breaks = released.SelectMany(command => FindBreaks(command.Key, command.Value));
-        Recordings.AssertNoBreaks(CommandsFile, breaks.Except(DeliberateBreaks));
+        Recordings.AssertNoBreaks(CommandsFile, breaks);
     }
 
     [Fact]

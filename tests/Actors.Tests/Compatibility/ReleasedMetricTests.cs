@@ -11,13 +11,13 @@ public sealed class ReleasedMetricTests(ScrapedSilo silo)
 
     [Fact]
     public async Task Every_released_instrument_is_published()
-        => Recordings.AssertKept(InstrumentsFile, await FindInstrumentsAsync(), IsKept);
+        => Recordings.AssertKept(InstrumentsFile, await FindInstrumentsAsync());
 
     [Fact]
     public async Task A_silo_exports_every_released_series()
     {
         var released = await File.ReadAllLinesAsync(Recordings.PathOf(Recordings.Last, SeriesFile), Cancel);
-        Recordings.AssertKept(SeriesFile, await silo.ScrapeAsync([.. released.Where(IsKept)]), IsKept);
+        Recordings.AssertKept(SeriesFile, await silo.ScrapeAsync(released));
     }
 
     [Fact]
@@ -39,9 +39,6 @@ public sealed class ReleasedMetricTests(ScrapedSilo silo)
         Assert.Empty(samples.Except(series));
         Recordings.Write(SeriesFile, series);
     }
-
-    /// <summary>The one deliberate break is actors.store.units, which was another name of actors.store.writes.</summary>
-    internal static bool IsKept(string line) => !line.Replace('_', '.').Contains("actors.store.units", StringComparison.Ordinal);
 
     private static async Task<List<string>> FindInstrumentsAsync() => [.. (await PublishedInstruments.FindAsync()).Select(Describe)];
 

@@ -12,9 +12,6 @@ public sealed partial class ReleasedSettingTests
 {
     private const string SettingsFile = "settings.txt";
 
-    private static readonly string[] DeliberateBreaks =
-        ["Actors:Defaults", "Actors:Http:LegacyResponses", "Actors:Sagas:GuessRefusals", "Actors:Sessions:HoldsMax"];
-
     // The members of a nested object are read only if it exists. The server is never started, so it calls none of these addresses.
     private static readonly Dictionary<string, string?> NestedObjects = new()
     {
@@ -39,8 +36,7 @@ public sealed partial class ReleasedSettingTests
     };
 
     [Fact]
-    public async Task Every_released_setting_is_read()
-        => Recordings.AssertKept(SettingsFile, await FindAsync(), setting => !DeliberateBreaks.Contains(setting));
+    public async Task Every_released_setting_is_read() => Recordings.AssertKept(SettingsFile, await FindAsync());
 
     [Fact]
     [Trait("Category", "Record")]

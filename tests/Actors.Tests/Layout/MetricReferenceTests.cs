@@ -21,7 +21,7 @@ public sealed class MetricReferenceTests(ScrapedSilo silo)
     [Fact]
     public async Task The_labels_are_those_that_a_silo_exports()
     {
-        var released = File.ReadAllLines(Recordings.PathOf(Recordings.Last, "prometheus.txt")).Where(ReleasedMetricTests.IsKept);
+        var released = File.ReadAllLines(Recordings.PathOf(Recordings.Last, "prometheus.txt"));
         var exported = await silo.ScrapeAsync([.. released]);
         var rows = Rows.Where(row => exported.Contains(SeriesOf(row))).ToList();
 

@@ -52,6 +52,7 @@ public sealed class ReleasedStoreTests(SharedPostgres postgres)
     [InlineData("0.5.0/sqlite.db.gz")]
     [InlineData("0.6.0/sqlite.db.gz")]
     [InlineData("0.7.0/sqlite.db.gz")]
+    [InlineData("0.8.0/sqlite.db.gz")]
     public async Task Every_recorded_story_holds_after_an_import(string store)
     {
         using var file = await StoreCopy.OfAsync(store, postgres);

@@ -11,7 +11,7 @@
   {{- $errors = append $errors (printf "enabled is false, but the chart would be installed. %s" $advice) }}
 {{- end }}
 {{- if not .Values.silo.image }}
-  {{- $errors = append $errors "silo.image is missing. Set it to an image with a tag, such as registry.example.com/actors-silo:0.8.0." }}
+  {{- $errors = append $errors "silo.image is missing. Set it to an image with a tag, such as registry.example.com/actors-silo:0.9.0." }}
 {{- end }}
 {{- if ne (empty .Values.backup.image) (empty .Values.backup.claim) }}
   {{- $errors = append $errors "Backups need backup.image and backup.claim. Set both or neither." }}
