@@ -4,15 +4,24 @@ using Actors.Hosting;
 
 namespace Actors.Clustering;
 
-/// <summary>Chooses two free ports for a single node, and keeps the system from giving them away until its silo listens.</summary>
+/// <summary>Chooses two free ports for a single node, and keeps Linux from giving them away until its silo listens.</summary>
 internal sealed class PortReservation : LifecycleService, IDisposable
 {
     private readonly Socket _silo = Reserve();
     private readonly Socket _gateway = Reserve();
 
-    internal int SiloPort => ((IPEndPoint)_silo.LocalEndPoint!).Port;
+    internal PortReservation()
+    {
+        SiloPort = ((IPEndPoint)_silo.LocalEndPoint!).Port;
+        GatewayPort = ((IPEndPoint)_gateway.LocalEndPoint!).Port;
 
-    internal int GatewayPort => ((IPEndPoint)_gateway.LocalEndPoint!).Port;
+        // Only Linux is known to let Orleans bind beside these sockets. Windows refuses it.
+        if (!OperatingSystem.IsLinux()) Dispose();
+    }
+
+    internal int SiloPort { get; }
+
+    internal int GatewayPort { get; }
 
     public override Task StartedAsync(CancellationToken cancellationToken)
     {

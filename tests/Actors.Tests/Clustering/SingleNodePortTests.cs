@@ -25,7 +25,7 @@ public sealed class SingleNodePortTests
         var endpoints = app.Services.GetRequiredService<IOptions<EndpointOptions>>().Value;
         int[] own = [endpoints.SiloPort, endpoints.GatewayPort];
 
-        Assert.Empty(own.Intersect(Enumerable.Range(0, Requests).Select(_ => AskForFreePort())));
+        if (OperatingSystem.IsLinux()) Assert.Empty(own.Intersect(Enumerable.Range(0, Requests).Select(_ => AskForFreePort())));
 
         await app.StartOrDisposeAsync(Cancel);
         foreach (var port in own)
