@@ -4,12 +4,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
-using Orleans.Messaging;
 
 namespace Actors.Calls;
 
 /// <summary>Lets an Orleans client learn within a second that a silo has left. README.md in this folder has the reasons.</summary>
-internal sealed partial class GatewayWatch(IServiceProvider services, SiloLosses losses, ILogger<GatewayWatch> logger)
+internal sealed partial class GatewayWatch(
+    IServiceProvider services, ListedGateways gateways, SiloLosses losses, ILogger<GatewayWatch> logger)
     : PeriodicService("read the list of gateways", TimeProvider.System, logger), ILifecycleParticipant<IClusterClientLifecycle>
 {
     /// <summary>
@@ -41,6 +41,9 @@ internal sealed partial class GatewayWatch(IServiceProvider services, SiloLosses
         services.AddSingleton<IClusterConnectionStatusObserver>(provider => provider.GetRequiredService<SiloLosses>());
         services.AddSingleton<ILifecycleParticipant<IClusterClientLifecycle>, GatewayWatch>();
         services.ConfigureDefaults<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = RefreshPeriod);
+        services.AddSingleton<ListedGateways>().AddSingleton<GatewayCheck>();
+        services.AddOptions<ClientConnectionOptions>()
+            .PostConfigure<GatewayCheck>((connections, check) => connections.ConfigureConnection(check.AddTo));
     }
 
     public void Participate(IClusterClientLifecycle lifecycle)
@@ -63,8 +66,7 @@ internal sealed partial class GatewayWatch(IServiceProvider services, SiloLosses
             losses.Announce();
         }
 
-        var list = services.GetRequiredService<IGatewayListProvider>();
-        HashSet<Uri> listed = [.. await list.GetGatewaysAsync(stopping).ConfigureAwait(false)];
+        var listed = await gateways.ReadAsync(stopping).ConfigureAwait(false);
         if (listed.SetEquals(_known)) return;
 
         var lost = _known.Except(listed).ToList();
