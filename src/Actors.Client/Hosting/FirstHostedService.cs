@@ -13,7 +13,9 @@ internal sealed class FirstHostedService(OrleansLifetime lifetime, IOptions<Host
     {
         JsonReflection.Check();
         lifetime.OnHostStarting(cancellationToken);
-        return Task.CompletedTask;
+
+        // Services that start concurrently have no order, so only this phase comes before those that need the store.
+        return host.Value.ServicesStartConcurrently ? lifetime.PrepareAsync(cancellationToken) : Task.CompletedTask;
     }
 
     public override Task StoppingAsync(CancellationToken cancellationToken)

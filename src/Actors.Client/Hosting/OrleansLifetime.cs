@@ -46,10 +46,17 @@ internal sealed class OrleansLifetime(IServiceProvider services) : IDisposable
         MoveTo(Phase.HostStarting);
     }
 
+    /// <summary>Runs each <see cref="StartupStep"/> that has not run yet, in the order of their registration.</summary>
+    internal async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        foreach (var step in _host!.Services.OfType<StartupStep>()) await step.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>The host's start has reached the place where Orleans was registered.</summary>
     internal async Task StartInPlaceAsync(CancellationToken cancellationToken)
     {
         if (BuildTool.IsRunning) return;
+        await PrepareAsync(cancellationToken).ConfigureAwait(false);
         Task start;
         lock (_lock)
         {
@@ -137,7 +144,7 @@ internal sealed class OrleansLifetime(IServiceProvider services) : IDisposable
         {
             // The silo serves all tenants, whichever one the code has that starts the host.
             ActorsContext.Empty.Enter();
-            foreach (var step in hosted.OfType<StartupStep>()) await step.RunOnceAsync(cancellationToken).ConfigureAwait(false);
+            await PrepareAsync(cancellationToken).ConfigureAwait(false);
             await Orleans!.StartAsync(cancellationToken).ConfigureAwait(false);
             foreach (var step in _joinSteps) await step.RunAsync(cancellationToken).ConfigureAwait(false);
             foreach (var service in hosted.OfType<IEarlyService>()) await service.StartAsync(cancellationToken).ConfigureAwait(false);

@@ -3,10 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Hosting;
 
-/// <summary>
-/// Creates or updates the schema of the databases before any hosted service starts, including the silo. So a silo without working storage
-/// never joins its cluster.
-/// </summary>
+/// <summary>Creates or updates the schema of the databases. So a silo without working storage never joins its cluster.</summary>
 internal sealed partial class StorageStartup(RecordStore store, ILogger<StorageStartup> logger) : StartupStep
 {
     private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
