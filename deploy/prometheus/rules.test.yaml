@@ -32,6 +32,23 @@ tests:
       - {eval_time: 101m, alertname: ActorsNoSilo}
       - {eval_time: 101m, alertname: ActorsNoClient}
 
+  # The web server closes early in a stop, while jobs can run for another 100 s.
+  - name: one silo stops in an orderly way, and another stays down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="actors-silo", instance="a"}', values: 1+0x4 0+0x2 1+0x9}
+      - {series: 'up{job="actors-silo", instance="b"}', values: 1+0x9 0+0x9}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: ActorsSiloDown}
+      - {eval_time: 7m, alertname: ActorsSiloDown}
+      - eval_time: 13m
+        alertname: ActorsSiloDown
+        exp_alerts:
+          - exp_labels: {severity: page, job: actors-silo, instance: b}
+            exp_annotations:
+              summary: Silo b does not respond.
+              description: The other silos have taken over its grains. Find out why it stopped, and restart it.
+
   - name: the only silo is down, in a cluster without front ends
     interval: 1m
     input_series:

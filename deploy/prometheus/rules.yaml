@@ -3,7 +3,8 @@ groups:
     rules:
       - alert: ActorsSiloDown
         expr: up{job="actors-silo"} == 0
-        for: 1m
+        # Longer than an orderly stop, in which the web server closes while jobs still run.
+        for: 3m
         labels: {severity: page}
         annotations:
           summary: Silo {{ $labels.instance }} does not respond.
