@@ -36,6 +36,9 @@ public sealed class MinimumVersionTests
         Assert.Equal("[10.4.1,11)", Assert.Single(orleans.Select(entry => (string?)entry.Attribute("Version")).Distinct()));
     }
 
+    [Fact]
+    public void Npgsql_is_required_below_the_first_version_that_is_not_tested() => Assert.Equal("[10.0.3,12)", VersionOf("Npgsql"));
+
     // It would add to each package the version of everything that only a test names.
     [Fact]
     public void Indirect_dependencies_are_not_pinned() => Assert.Empty(Central.Descendants("CentralPackageTransitivePinningEnabled"));
