@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Records;
 
 namespace Actors.Cluster;
 
@@ -12,7 +13,15 @@ internal sealed record DueWork(
     [property: Id(0)] string Kind,
     [property: Id(1)] string Status,
     [property: Id(2)] long Count,
-    [property: Id(3)] ImmutableArray<DueItem> First);
+    [property: Id(3)] ImmutableArray<DueItem> First)
+{
+    // The due times of these kinds only remove what has ended.
+    private static readonly string[] QuietKinds =
+        [GrainTypes.Lock, GrainTypes.Role, GrainTypes.PartitionGroup, GrainTypes.Session, GrainTypes.Stream];
+
+    /// <summary>Whether a due record of this kind acts when the pause ends.</summary>
+    internal static bool Acts(string kind) => !QuietKinds.Contains(kind.Split('/')[0]);
+}
 
 /// <summary>A record that has been due since a time.</summary>
 [GenerateSerializer, Immutable, Alias("Actors.Cluster.DueItem")]

@@ -26,6 +26,17 @@ internal sealed class LocationOptions
         command.Add(_databases);
     }
 
+    /// <summary>Adds the options to a command that calls a server unless one of them is given.</summary>
+    internal static LocationOptions InsteadOfServer(Command command)
+    {
+        var options = new LocationOptions(command);
+        options._data.Description = "Works without a server, on the SQLite store in this folder. Stop its node first.";
+        options._databases.Description = "Works without a server, on this PostgreSQL database. Repeat it for each, in the silos' order.";
+        return options;
+    }
+
+    internal bool IsGiven(ParseResult parsed) => parsed.GetResult(_data) is not null || parsed.GetResult(_databases) is not null;
+
     /// <summary>Returns where the store is. It opens nothing, so there may be no store yet.</summary>
     internal StoreLocation Find(ParseResult parsed)
     {

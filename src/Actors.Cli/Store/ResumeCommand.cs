@@ -14,26 +14,44 @@ internal static class ResumeCommand
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "List what is due. Change nothing." };
         var resume = new Command("resume", "Lets a store that was restored act again, on all silos.") { dryRun };
+        var location = LocationOptions.InsteadOfServer(resume);
         resume.SetAction(async (parsed, cancellationToken) =>
         {
             var isDryRun = parsed.GetValue(dryRun);
+            var printer = new Printer(global.Json(parsed));
+            if (location.IsGiven(parsed))
+            {
+                return await StoreCommand.RunDirectAsync(
+                    global, parsed, (_, _) => DirectResumption.RunAsync(location.Find(parsed), isDryRun), PrintDirect);
+            }
+
             var api = global.Client(parsed);
             var request = new ApiRequest(HttpMethod.Post, "/store/actions/resume", new JsonObject { ["dryRun"] = isDryRun });
             var answer = (await api.SendAsync(request, cancellationToken).ConfigureAwait(false)).With("wasPaused");
-            var due = answer["due"]!.AsArray().OfType<JsonNode>().ToList();
-            var printer = new Printer(global.Json(parsed));
-            if (printer.Json) printer.Write(answer);
-            else if (due.Count > 0) printer.WriteRows(due, Columns);
-
-            Messages.Write((answer["wasPaused"]!.GetValue<bool>(), isDryRun, due.Count) switch
-            {
-                (false, _, _) => $"The store of {api.Address} is not paused. Nothing was changed.",
-                (true, false, _) => "The store is resumed. Timers, schedules and sagas continue now, deliveries and leases after the hold.",
-                (true, true, 0) => "Nothing is due. The store is still paused.",
-                _ => "This is due, and acts when you run 'actors store resume'. The store is still paused.",
-            });
+            Print(printer, answer, isDryRun, $"The store of {api.Address}");
             return ExitCodes.Done;
+
+            void PrintDirect(JsonObject result)
+            {
+                if (isDryRun) Messages.Write("Subscriptions are left out, because only a silo can tell which have events waiting.");
+                Print(printer, result, isDryRun, "The store");
+            }
         });
         return resume;
+    }
+
+    private static void Print(Printer printer, JsonNode answer, bool isDryRun, string store)
+    {
+        var due = answer["due"]!.AsArray().OfType<JsonNode>().ToList();
+        if (printer.Json) printer.Write(answer);
+        else if (due.Count > 0) printer.WriteRows(due, Columns);
+
+        Messages.Write((answer["wasPaused"]!.GetValue<bool>(), isDryRun, due.Count) switch
+        {
+            (false, _, _) => $"{store} is not paused. Nothing was changed.",
+            (true, false, _) => "The store is resumed. Timers, schedules and sagas continue now, deliveries and leases after the hold.",
+            (true, true, 0) => "Nothing is due. The store is still paused.",
+            _ => "This is due, and acts when you run 'actors store resume'. The store is still paused.",
+        });
     }
 }

@@ -36,10 +36,10 @@ internal static class StoreCommand
 
     /// <summary>Sets the action of a command that works on databases or files directly. Its result is printed.</summary>
     internal static void SetDirectAction(this Command command, GlobalOptions global, DirectAction run)
-        => command.SetAction(parsed => RunAsync(global, parsed, run));
+        => command.SetAction(parsed => RunDirectAsync(global, parsed, run, result => new Printer(global.Json(parsed)).Write(result)));
 
     // A method of its own, so that other commands do not load the assemblies that it names.
-    private static async Task<int> RunAsync(GlobalOptions global, ParseResult parsed, DirectAction run)
+    internal static async Task<int> RunDirectAsync(GlobalOptions global, ParseResult parsed, DirectAction run, Action<JsonObject> print)
     {
         if (global.NamesServer(parsed) || global.Curl(parsed))
         {
@@ -52,7 +52,7 @@ internal static class StoreCommand
         {
             JsonObject result;
             using (var progress = new ProgressLine(Messages.Write, TimeProvider.System)) result = await run(parsed, progress);
-            new Printer(global.Json(parsed)).Write(result);
+            print(result);
             return ExitCodes.Done;
         }
         catch (UnauthorizedAccessException fault)

@@ -91,7 +91,7 @@ public sealed class SagaClient
     {
         var handle = Get(definition, id);
         var nonce = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
-        var start = new StartSaga { Input = input, Tags = [.. tags ?? []], Nonce = nonce };
+        var start = new StartSaga { Input = RequestLimit.Require(input), Tags = [.. tags ?? []], Nonce = nonce };
         var done = await handle.SubmitAsync((grain, attempt) => grain.StartAsync(start, attempt), cancellationToken).ConfigureAwait(false);
         return new SagaStart(handle, done.Saga, done.Created);
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -8,10 +7,6 @@ namespace Actors.Cluster;
 /// <summary>Ends the pause of the store, or lists what that would set off. Storage exceptions cannot cross the network.</summary>
 internal sealed partial class StoreResumer(StoreAdministration store, IDueDeliveries deliveries, ILogger<StoreResumer> logger)
 {
-    // The due times of these kinds only remove what has ended.
-    private static readonly string[] QuietKinds =
-        [GrainTypes.Lock, GrainTypes.Role, GrainTypes.PartitionGroup, GrainTypes.Session, GrainTypes.Stream];
-
     internal async Task<StoreReply<StoreResumption>> ResumeAsync(bool isDryRun, CancellationToken cancellationToken)
     {
         try
@@ -43,7 +38,7 @@ internal sealed partial class StoreResumer(StoreAdministration store, IDueDelive
     {
         if (!await store.Pause.ReadAsync(cancellationToken)) return new StoreResumption(WasPaused: false, []);
         var records = await store.Pause.CountDueAsync(cancellationToken);
-        var acting = records.Where(group => !QuietKinds.Contains(group.Kind.Split('/')[0]));
+        var acting = records.Where(group => DueWork.Acts(group.Kind));
         var subscriptions = await deliveries.FindAsync(cancellationToken);
         ImmutableArray<DueWork> due = [.. acting.Concat(subscriptions).Select(Describe)];
         return new StoreResumption(WasPaused: true, due);

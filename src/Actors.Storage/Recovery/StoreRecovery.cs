@@ -190,7 +190,7 @@ internal sealed partial class StoreRecovery(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The store is paused, because it was restored or copied. Jobs, timers, schedules, sagas, deliveries and leases wait for "
-            + "'actors store resume'. Its option --dry-run lists what is due.")]
+            + "'actors store resume'. Its option --dry-run lists what is due. Without an API, add --database or --data.")]
     private partial void LogPaused();
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The store was resumed.")]
