@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Input;
 using Actors.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
@@ -74,6 +75,8 @@ internal sealed class ClusteringOptionsValidator(ClusteringProvider[] allowed, I
                         : $"A client needs a cluster. Use {string.Join(" or ", allowed)}, as its silos do.")
                 .Require("ClusterId", options.ClusterId, options.ClusterId is { Length: > 0 and <= 100 }, "Use 1 to 100 characters.")
                 .Require("ServiceId", options.ServiceId, options.ServiceId is { Length: > 0 and <= 100 }, "Use 1 to 100 characters.")
+                .RequireClean("ClusterId", options.ClusterId)
+                .RequireClean("ServiceId", options.ServiceId)
                 .Require(
                     "Clustering:StartTimeout",
                     configuration["Actors:Clustering:StartTimeout"] ?? options.StartTimeout.ToString(),
@@ -103,7 +106,9 @@ internal sealed class ClusteringOptionsValidator(ClusteringProvider[] allowed, I
         }
         catch (FormatException fault)
         {
-            return check.Require(key, "...", false, $"It is not a valid connection string. {fault.Message} {allowed}");
+            // The reader ignores white space around an address, so that is not the cause.
+            var cause = StrayCharacters.Explain(address.Trim()) ?? $"{fault.Message} {allowed}";
+            return check.Require(key, "...", false, $"It is not a valid connection string. {cause}");
         }
     }
 

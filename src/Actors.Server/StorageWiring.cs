@@ -88,6 +88,7 @@ internal static class StorageWiring
                 allowed,
                 "Use Sqlite, Postgres or Memory. A cluster of several silos (Actors:Clustering:Provider) needs Postgres.")
             .Require("Data", options.Data, options.Data.Length > 0, "Use the path of a folder.")
+            .RequireClean("Data", options.Data, " If a folder of that name has your state, rename it too.")
             .Require(
                 "Storage:Databases",
                 "",

@@ -70,6 +70,7 @@ public sealed class PostgresStorageOptions
         var completed = (PostgresStorageOptions)MemberwiseClone();
         completed.ClusterId ??= host.ClusterId;
         completed.AllowOtherCluster |= host.AllowOtherCluster;
+        completed.AllowUnsafe |= host.AllowUnsafe;
         completed.PasswordProvider ??= host.FollowPassword(ConnectionString);
         return completed;
     }

@@ -1,4 +1,5 @@
 using Actors.Hosting;
+using Actors.Input;
 using Actors.Storage;
 using Actors.Storage.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,6 +21,11 @@ public static class SqliteActorsBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(actors);
         ArgumentException.ThrowIfNullOrEmpty(path);
+        if (StrayCharacters.Explain(path) is { } stray)
+        {
+            throw new ArgumentException($"The path '{EchoedText.Escape(EchoedText.Mask(path))}' is not valid. {stray}", nameof(path));
+        }
+
         actors.Services.AddSingleton<IRecordDatabase>(
             services => new SqliteDatabase(new SqliteStorageOptions { Path = path }, services.GetRequiredService<TimeProvider>()));
         actors.Services.AddSingleton<LocalStorePlace>(new LocalStorePlace.OwnFile(path));

@@ -5,4 +5,8 @@ namespace Actors.Storage;
 /// <param name="AllowOtherCluster">Whether the settings allow taking over the database of another cluster.</param>
 /// <param name="FollowPassword">Returns a password provider for a connection string that is from a file; otherwise null.</param>
 internal sealed record DatabaseHost(
-    string ClusterId, bool AllowOtherCluster, Func<string, Func<CancellationToken, ValueTask<string>>?> FollowPassword);
+    string ClusterId, bool AllowOtherCluster, Func<string, Func<CancellationToken, ValueTask<string>>?> FollowPassword)
+{
+    /// <summary>Whether the settings accept a server that may lose writes.</summary>
+    internal bool AllowUnsafe { get; init; }
+}

@@ -20,20 +20,31 @@ internal sealed class SettingsCheck(string section)
     /// <summary>Requires a condition. <paramref name="allowed"/> is a sentence that says what to use.</summary>
     public SettingsCheck Require<T>(string key, T value, bool holds, string allowed)
     {
-        if (!holds)
-        {
-            var variable = SettingNames.VariableOf($"{section}:{key}");
-            _wrong.Add(SettingsFiles.Find($"{section}:{key}") is var (named, path)
-                ? $"{section}:{key} is not valid. {allowed} Its value is in the file '{EchoedText.MaskPath(path)}', "
-                    + $"which the environment variable {named} names."
-                : $"{section}:{key} is '{Mask(key, Text(value))}'. {allowed} The environment variable is {variable}.");
-        }
-
-        return this;
+        if (holds) return this;
+        var text = Text(value);
+        var stray = StrayCharacters.Explain(text);
+        return Add(key, text, stray is null ? allowed : $"{allowed} {stray}");
     }
+
+    /// <summary>Refuses stray characters around a path or a name, which would make it another one.</summary>
+    /// <param name="key">The setting.</param>
+    /// <param name="value">Its value.</param>
+    /// <param name="advice">A further sentence for the message, with a space before it.</param>
+    public SettingsCheck RequireClean(string key, string value, string advice = "")
+        => StrayCharacters.Explain(value) is { } stray ? Add(key, value, stray + advice) : this;
 
     /// <summary>Returns all messages, or success.</summary>
     public ValidateOptionsResult Result() => _wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(_wrong);
+
+    private SettingsCheck Add(string key, string value, string advice)
+    {
+        var variable = SettingNames.VariableOf($"{section}:{key}");
+        _wrong.Add(SettingsFiles.Find($"{section}:{key}") is var (named, path)
+            ? $"{section}:{key} is not valid. {advice} Its value is in the file '{EchoedText.MaskPath(path)}', "
+                + $"which the environment variable {named} names."
+            : $"{section}:{key} is '{EchoedText.Escape(Mask(key, value))}'. {advice} The environment variable is {variable}.");
+        return this;
+    }
 
     private static string Mask(string key, string value)
         => key.EndsWith("File", StringComparison.Ordinal) ? EchoedText.MaskPath(value) : EchoedText.Mask(value);

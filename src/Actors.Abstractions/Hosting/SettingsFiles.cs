@@ -16,6 +16,9 @@ public static class SettingsFiles
 {
     private const string Suffix = "_FILE";
 
+    /// <summary>The limit of a secret in Kubernetes.</summary>
+    private const int SecretBytesMax = 1024 * 1024;
+
     /// <summary>
     /// Reads the files that environment variables name, if the application reads settings from environment variables. They are read once, when the
     /// application starts. <c>AddActorsServer</c>, <c>AddActorsClient</c> and <c>AddActorsHttp</c> call this.
@@ -83,6 +86,15 @@ public static class SettingsFiles
            where IsPath(name) && name.Contains("__", StringComparison.Ordinal)
            select (name[..^Suffix.Length].Replace("__", ConfigurationPath.KeyDelimiter, StringComparison.Ordinal), name, (string)entry.Value!);
 
+    private static bool IsInOurSections(string key)
+        => key.StartsWith("Actors:", StringComparison.OrdinalIgnoreCase)
+            || key.StartsWith("ConnectionStrings:", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>False for a missing file, a device, a pipe and a long log, which a variable such as APP__LOG_FILE can name.</summary>
+    private static bool MayHoldValue(string path)
+        => File.Exists(path) && (File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path))
+            is FileInfo { Exists: true, Length: > 0 and <= SecretBytesMax };
+
     private sealed class Source : ConfigurationProvider, IConfigurationSource
     {
         internal List<string> Faults { get; } = [];
@@ -101,21 +113,35 @@ public static class SettingsFiles
             Faults.Clear();
             foreach (var (key, variable, path) in Variables())
             {
-                try
+                // Only the application knows whether another variable names a value, or a file that it writes.
+                if (TryLoad(key, variable, path) is { } fault && IsInOurSections(key)) Faults.Add(fault);
+            }
+        }
+
+        /// <summary>Returns why the setting has not got the file's value, or null.</summary>
+        private string? TryLoad(string key, string variable, string path)
+        {
+            var plain = WithoutSuffix(variable);
+            try
+            {
+                if (!IsInOurSections(key) && !MayHoldValue(path)) return null;
+                var value = Read(path);
+                Paths[value] = path;
+                if (Environment.GetEnvironmentVariable(plain) is not null) return $"Both {plain} and {variable} are set. Use only one of them.";
+                if (value.Length == 0) return $"{variable} names the file '{path}', which is empty. Write the value of the setting into it.";
+                Data[key] = value;
+                return null;
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
+            {
+                if (EchoedText.MaskPath(path) != path)
                 {
-                    var value = Read(path);
-                    Paths[value] = path;
-                    if (Environment.GetEnvironmentVariable(variable[..^Suffix.Length]) is not null) Faults.Add($"Both {variable[..^Suffix.Length]} and {variable} are set. Use only one of them.");
-                    else if (value.Length == 0) Faults.Add($"{variable} names the file '{path}', which is empty. Write the value of the setting into it.");
-                    else Data[key] = value;
+                    return $"{variable} names no file. Its value is not shown, because it looks like a secret. "
+                        + $"Use the path of a file, or set {plain} to the value.";
                 }
-                catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
-                {
-                    Faults.Add(EchoedText.MaskPath(path) == path
-                        ? $"{variable} names the file '{path}', which cannot be read: {exception.Message}"
-                        : $"{variable} names no file. Its value is not shown, because it looks like a secret. "
-                            + $"Use the path of a file, or set {variable[..^Suffix.Length]} to the value.");
-                }
+
+                var cause = StrayCharacters.Explain(path) ?? exception.Message;
+                return $"{variable} names the file '{EchoedText.Escape(path)}', which cannot be read: {cause}";
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Actors.Input;
@@ -15,6 +16,18 @@ internal static partial class EchoedText
 
     /// <summary>Returns a path, or <see cref="Hidden"/> if nothing is there and it looks like a key, token or connection string.</summary>
     internal static string MaskPath(string path) => LooksSecret(path) && !Path.Exists(path) ? Hidden : path;
+
+    /// <summary>Writes line ends and other invisible characters as C# does.</summary>
+    internal static string Escape(string value) => string.Concat(value.Select(character => character switch
+    {
+        '\r' => @"\r",
+        '\n' => @"\n",
+        _ when IsInvisible(character) => $@"\u{(int)character:X4}",
+        _ => $"{character}",
+    }));
+
+    internal static bool IsInvisible(char character)
+        => char.GetUnicodeCategory(character) is UnicodeCategory.Control or UnicodeCategory.Format;
 
     private static bool LooksSecret(string path)
     {

@@ -25,6 +25,10 @@ internal static partial class ContainerMounts
     internal static bool IsNetworkShare(string folder, IEnumerable<string> mountInfo)
         => FindMount(folder, mountInfo)?.Type is "nfs" or "nfs4" or "cifs" or "smb3" or "smbfs";
 
+    /// <summary>Buckets are mounted this way, and so are some local disks. Those on a block device have the type fuseblk.</summary>
+    internal static bool IsFuse(string folder, IEnumerable<string> mountInfo)
+        => FindMount(folder, mountInfo) is { Place: not "/" } mount && mount.Type.Split('.')[0] == "fuse";
+
     // Of two mounts at one place, the later hides the earlier.
     private static Mount? FindMount(string folder, IEnumerable<string> mountInfo)
         => mountInfo.Select(Parse).OfType<Mount>().Where(mount => mount.Contains(folder))

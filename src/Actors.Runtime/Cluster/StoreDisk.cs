@@ -19,6 +19,17 @@ internal static class StoreDisk
         return isInContainer && HasMounts && ContainerMounts.IsEphemeral(WithoutLinks(folder, LinksMax), File.ReadAllLines(MountInfo));
     }
 
+    /// <summary>Returns why no folder of this platform can keep a store, or null. Its mounts look like local disks.</summary>
+    internal static string? ExplainPlatform(IConfiguration configuration)
+    {
+        if (configuration["AWS_EXECUTION_ENV"] == "AWS_ECS_FARGATE") return "AWS Fargate deletes the volumes of a task with that task.";
+        if (string.IsNullOrEmpty(configuration["WEBSITE_INSTANCE_ID"])) return null;
+        return "The only lasting folder of Azure App Service is on a network share, where SQLite can damage its file.";
+    }
+
+    internal static bool IsFuse(string folder)
+        => HasMounts && ContainerMounts.IsFuse(WithoutLinks(folder, LinksMax), File.ReadAllLines(MountInfo));
+
     internal static bool IsInMemory(string folder)
         => HasMounts && ContainerMounts.IsInMemory(WithoutLinks(folder, LinksMax), File.ReadAllLines(MountInfo));
 

@@ -13,12 +13,19 @@ internal static class DatabaseHosts
     internal static DatabaseHost Create(IServiceProvider services)
     {
         var clusterId = services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId;
-        var takeOver = services.GetRequiredService<IConfiguration>()["Actors:Storage:AllowOtherCluster"];
+        var configuration = services.GetRequiredService<IConfiguration>();
         return new DatabaseHost(
             clusterId,
-            bool.TryParse(takeOver, out var isAllowed) && isAllowed,
-            connectionString => FollowPassword(connectionString, services));
+            IsOn(configuration, "AllowOtherCluster"),
+            connectionString => FollowPassword(connectionString, services))
+        {
+            AllowUnsafe = IsOn(configuration, "AllowUnsafe"),
+        };
     }
+
+    /// <summary>Reads a switch of the section <c>Actors:Storage</c>.</summary>
+    internal static bool IsOn(IConfiguration configuration, string name)
+        => bool.TryParse(configuration[$"Actors:Storage:{name}"], out var isOn) && isOn;
 
     private static Func<CancellationToken, ValueTask<string>>? FollowPassword(string connectionString, IServiceProvider services)
     {

@@ -14,13 +14,14 @@ internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguratio
     {
         if (services.GetService<LocalStorePlace>() is not { } place) return [];
         var folder = FolderOf(place);
-        if (folder is not null && StoreDisk.IsNetworkShare(folder))
+        var isDemo = services.ReadUnvalidated<TemporaryStoreOptions>().AllowTemporary;
+        if (folder is not null && !isDemo && StoreDisk.ExplainPlatform(configuration) is { } platform)
         {
-            var share = $"The folder '{Show(folder)}' is on a network share, where SQLite can damage its file. Use a local disk.";
-            return [$"{share} {Alternative(place)}"];
+            return [$"{platform} {AdvisePostgres(place)} {StoreAdvice.Demo}"];
         }
 
-        if (services.ReadUnvalidated<TemporaryStoreOptions>().AllowTemporary) return [];
+        if (folder is not null && ExplainShare(place, folder) is { } share) return [share];
+        if (isDemo) return [];
         if (ExplainEarlierFolder(place) is { } forgotten) return [forgotten];
 
         List<string> faults = [.. new[] { ExplainPlace(place), folder is null ? null : ExplainDisk(folder) }.OfType<string>()];
@@ -58,6 +59,20 @@ internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguratio
     private static string Existing(LocalStorePlace place)
         => FolderOf(place) is { } folder && Directory.Exists(folder) ? $" The state so far is in the folder '{Show(folder)}'." : "";
 
+    private string? ExplainShare(LocalStorePlace place, string folder)
+    {
+        if (StoreDisk.IsNetworkShare(folder))
+        {
+            return $"The folder '{Show(folder)}' is on a network share, where SQLite can damage its file. Use a local disk. "
+                + Alternative(place);
+        }
+
+        if (DatabaseHosts.IsOn(configuration, "AllowUnsafe") || !StoreDisk.IsFuse(folder)) return null;
+        return $"The folder '{Show(folder)}' is on a FUSE mount, such as a bucket, which may lack the file locks that SQLite needs. "
+            + $"{AdvisePostgres(place)} Only if the mount is a local disk, set Actors:Storage:AllowUnsafe "
+            + "(Actors__Storage__AllowUnsafe) to true.";
+    }
+
     private string? ExplainDisk(string folder)
     {
         if (StoreDisk.LacksVolume(folder, configuration))
@@ -70,9 +85,15 @@ internal sealed class LastingStoreCheck(IServiceProvider services, IConfiguratio
         return StoreDisk.IsInMemory(folder) ? inMemory : null;
     }
 
-    private string Alternative(LocalStorePlace place) => StoreAdvice.IsServer(services) && place is not LocalStorePlace.OwnFile
+    private string Alternative(LocalStorePlace place) => IsChosenBySettings(place)
         ? StoreAdvice.Cluster
         : "Or keep the state in PostgreSQL, with actors.UsePostgres(connectionString).";
+
+    private string AdvisePostgres(LocalStorePlace place) => IsChosenBySettings(place)
+        ? "Keep the state in PostgreSQL: set Actors__Storage__Provider to Postgres, and ConnectionStrings__actors_postgres to its database."
+        : "Keep the state in PostgreSQL, with actors.UsePostgres(connectionString).";
+
+    private bool IsChosenBySettings(LocalStorePlace place) => StoreAdvice.IsServer(services) && place is not LocalStorePlace.OwnFile;
 
     // A connection string in the place of a path can have a password.
     private static string Show(string path) => EchoedText.Mask(path);

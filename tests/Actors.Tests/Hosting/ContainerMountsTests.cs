@@ -30,6 +30,14 @@ public sealed class ContainerMountsTests
         => Assert.Equal(isShare, ContainerMounts.IsNetworkShare("/app/data", [Root, Mount("/", "/app", type)]));
 
     [Theory]
+    [InlineData("/app", "fuse.gcsfuse", true)]
+    [InlineData("/app", "fuse", true)]
+    [InlineData("/app", "fuseblk", false)]
+    [InlineData("/", "fuse.fuse-overlayfs", false)]
+    public void A_bucket_is_a_FUSE_mount(string place, string type, bool isFuse)
+        => Assert.Equal(isFuse, ContainerMounts.IsFuse("/app/data", [Root, Mount("/", place, type)]));
+
+    [Theory]
     [InlineData(@"\\server\share\data", true)]
     [InlineData(@"\\?\UNC\server\share", true)]
     [InlineData(@"\\?\C:\data", false)]

@@ -165,6 +165,21 @@ public sealed class ProductionStartTests : IDisposable
     }
 
     [Theory]
+    [InlineData("AWS_EXECUTION_ENV=AWS_ECS_FARGATE", "Fargate", true)]
+    [InlineData("AWS_EXECUTION_ENV=AWS_ECS_FARGATE", "Fargate", false)]
+    [InlineData("WEBSITE_INSTANCE_ID=6f1b", "App Service", true)]
+    public async Task A_platform_without_a_lasting_disk_is_advised_only_PostgreSQL(string variable, string platform, bool hasFolder)
+    {
+        var builder = CreateBuilder(hasFolder ? [Open, variable, Data] : [Open, variable]);
+        builder.AddActorsServer();
+
+        var fault = Find(platform, await FindFaultsAsync(builder));
+
+        Assert.Contains("actors_postgres", fault, StringComparison.Ordinal);
+        Assert.DoesNotContain("Actors__Data", fault, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("in memory")]
     [InlineData("UseSqlite")]
     public async Task A_silo_of_the_application_has_the_same_rules(string store)

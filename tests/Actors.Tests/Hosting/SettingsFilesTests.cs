@@ -65,6 +65,22 @@ public sealed class SettingsFilesTests : IDisposable
         Assert.Contains("Actors__Storage__SecretKeys__0_FILE names no file", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_variable_of_the_application_stops_no_start()
+    {
+        Requires.Posix();
+        var output = await FailAsync(new()
+        {
+            ["APP_SETTINGS__LOG_FILE"] = "/none/app.log",
+            ["APP_SETTINGS__TRACE_FILE"] = "/dev/stdout",
+            ["APP_SETTINGS__EMPTY_FILE"] = _file,
+            ["APP_SETTINGS__EMPTY"] = "true",
+            ["Actors__Data_FILE"] = "/none/secret",
+        });
+
+        Assert.DoesNotContain("APP_SETTINGS", output, StringComparison.Ordinal);
+    }
+
     /// <summary>Starts a silo that cannot start, and returns what it prints.</summary>
     private static async Task<string> FailAsync(Dictionary<string, string> settings, int exitCode = 2)
     {
