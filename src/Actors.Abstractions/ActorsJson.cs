@@ -164,6 +164,7 @@ public static class ActorsJson
         };
         options.Converters.Add(ConverterRegistry.Loaded);
         options.Converters.Add(new FiniteNumberConverter());
+        options.Converters.Add(new FiniteSingleConverter());
         options.Converters.Add(new JsonStringEnumConverter(WireNames.Policy, allowIntegerValues: false));
         options.MakeReadOnly();
         return options;
@@ -201,4 +202,16 @@ internal sealed class FiniteNumberConverter : JsonConverter<double>
     }
 
     public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
+}
+
+/// <summary>Does for <see cref="float"/> what <see cref="FiniteNumberConverter"/> does for <see cref="double"/>.</summary>
+internal sealed class FiniteSingleConverter : JsonConverter<float>
+{
+    public override float Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        var number = reader.GetSingle();
+        return float.IsFinite(number) ? number : throw new JsonException();
+    }
+
+    public override void Write(Utf8JsonWriter writer, float value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
 }

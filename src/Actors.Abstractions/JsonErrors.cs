@@ -8,8 +8,6 @@ namespace Actors;
 /// <summary>Explains invalid JSON in terms of its members and types, because the caller may not use .NET.</summary>
 internal static class JsonErrors
 {
-    private const string OtherKind = "value";
-
     /// <summary>Explains why a text could not be read as <typeparamref name="T"/>.</summary>
     /// <param name="what">What the text is, such as "body of the command 'restock'".</param>
     /// <param name="json">The text.</param>
@@ -65,7 +63,7 @@ internal static class JsonErrors
 
     /// <summary>Returns a sentence that names the type of a member; empty if JSON has no name for it.</summary>
     internal static string Expect(JsonPropertyInfo? member)
-        => member is null || KindOf(member) == OtherKind ? "" : $" Expected: {KindOf(member)}.";
+        => member is not null && JsonForms.Of(member) is { } form ? $" Expected: {form}." : "";
 
     private static string ExplainMembers(string what, JsonElement body, JsonTypeInfo type, string? path)
     {
@@ -74,27 +72,9 @@ internal static class JsonErrors
         if (body.ValueKind != JsonValueKind.Object) return $"The {what} is not a JSON object. {expected}";
         if (mismatch.FindUnknown() is { } unknown) return $"The member '{unknown.Name}' is unknown. {expected}";
         if (mismatch.FindMissing() is [_, ..] missing) return $"The {what} lacks {string.Join(", ", missing)}{mismatch.Within}. {expected}";
-        return $"The value at {path ?? "$"} is invalid. {expected}";
+        return $"The value at {path ?? "$"} is invalid.{Expect(mismatch.Member)} {expected}";
     }
 
-    private static string Describe(JsonPropertyInfo member) => $"{member.Name}{(member.IsRequired ? "" : "?")}: {KindOf(member)}";
-
-    private static string KindOf(JsonPropertyInfo member)
-    {
-        var type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
-        return Type.GetTypeCode(type) switch
-        {
-            _ when type.IsEnum => string.Join(" | ", Enum.GetValues(type).Cast<Enum>().Select(WireNames.Of)),
-            TypeCode.Int16 => "16-bit integer",
-            TypeCode.Int32 => "32-bit integer",
-            TypeCode.Int64 => "64-bit integer",
-            TypeCode.Decimal or TypeCode.Double or TypeCode.Single => "number",
-            TypeCode.String => "string",
-            TypeCode.Boolean => "true | false",
-            TypeCode.DateTime => "date-time",
-            _ when type == typeof(DateTimeOffset) => "date-time",
-            _ when type == typeof(JsonElement) => "any value",
-            _ => OtherKind,
-        };
-    }
+    private static string Describe(JsonPropertyInfo member)
+        => $"{member.Name}{(member.IsRequired ? "" : "?")}: {JsonForms.Of(member) ?? "value"}";
 }

@@ -19,16 +19,20 @@ internal static class RequestJson
     private const string EmptyEnd = $"{Start}[]}}";
 
     /// <summary>Writes a request as <see cref="ActorsJson.WriteRequest"/> does, and lists its unused members.</summary>
-    internal static string Write(object request) => WithList(ActorsJson.WriteRequest(request), request);
+    /// <exception cref="ActorsException">It exceeds the <see cref="RequestLimit"/>.</exception>
+    internal static string Write(object request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return WithList(RequestLimit.Write(request, RequestLimit.Tolerant), request);
+    }
 
     /// <summary>As <see cref="Write"/>, but throws if a member is null that must not be.</summary>
-    internal static string WriteChecked(object request)
-        => WithList(JsonSerializer.Serialize(request, request.GetType(), ActorsJson.Options), request);
+    internal static string WriteChecked(object request) => WithList(RequestLimit.Write(request, RequestLimit.Strict), request);
 
     /// <summary>As <see cref="WriteChecked"/>. A grain of the application reads its commands itself, so it gets no list.</summary>
     internal static string WriteFor(string kind, object command)
     {
-        var json = JsonSerializer.Serialize(command, command.GetType(), ActorsJson.Options);
+        var json = RequestLimit.Write(command, RequestLimit.Strict);
         return kind.StartsWith($"{GrainTypes.Entity}/", StringComparison.Ordinal) ? WithList(json, command) : json;
     }
 
@@ -44,6 +48,13 @@ internal static class RequestJson
 
     /// <summary>Returns only the values. They identify the request, and are what users see.</summary>
     internal static string WithoutList(string json) => Split(json).Values;
+
+    /// <summary>Returns about the length of <see cref="WithoutList"/>, without a copy.</summary>
+    internal static int LengthOfValues(string json)
+    {
+        var start = json.LastIndexOf(Start, StringComparison.Ordinal);
+        return start < 0 ? json.Length : start + 1;
+    }
 
     /// <summary>Returns a text that users see and may send again. An empty list would tell them nothing.</summary>
     internal static string WithoutEmptyList(string json) => json.EndsWith(EmptyEnd, StringComparison.Ordinal) ? WithoutList(json) : json;

@@ -64,7 +64,8 @@ internal sealed class SagaJson
     internal static string WriteSignal(object payload)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        return RequestJson.WithList(Of(payload.GetType()).Write(payload, plain: ActorsJson.Stored).Text, payload);
+        var text = Of(payload.GetType()).Write(payload, plain: RequestLimit.Tolerant).Text;
+        return RequestJson.WithList(RequestLimit.Require(text), payload);
     }
 
     /// <summary>Writes a value of the type. If its fields cannot be written, it leaves them out, and the value cannot be read.</summary>

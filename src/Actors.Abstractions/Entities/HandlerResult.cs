@@ -21,7 +21,11 @@ public abstract record HandlerResult
     public HandlerRefusal? Refusal { get; init; }
 
     /// <summary>Events that are published with the change. A result without a change can have events only if it is a refusal.</summary>
-    public ImmutableArray<HandlerEvent> Events { get; init; } = [];
+    public ImmutableArray<HandlerEvent> Events
+    {
+        get => EventList.Items;
+        init => EventList = AppendList<HandlerEvent>.Of(value);
+    }
 
     /// <summary>The new tags, at most 32 with 200 characters each; null keeps the current tags.</summary>
     public ImmutableArray<string>? Tags { get; init; }
@@ -32,10 +36,24 @@ public abstract record HandlerResult
     public TimeSpan? Ttl { get; init; }
 
     /// <summary>The timers that are set or cancelled with the change, in order. A result without a change cannot have any.</summary>
-    public ImmutableArray<HandlerTimer> Timers { get; init; } = [];
+    public ImmutableArray<HandlerTimer> Timers
+    {
+        get => TimerList.Items;
+        init => TimerList = AppendList<HandlerTimer>.Of(value);
+    }
 
     /// <summary>The commands and signals that are sent, and the sagas and jobs that are started, after the change. In order.</summary>
-    public ImmutableArray<HandlerSend> Sends { get; init; } = [];
+    public ImmutableArray<HandlerSend> Sends
+    {
+        get => SendList.Items;
+        init => SendList = AppendList<HandlerSend>.Of(value);
+    }
+
+    private protected AppendList<HandlerEvent> EventList { get; init; } = AppendList<HandlerEvent>.Empty;
+
+    private protected AppendList<HandlerTimer> TimerList { get; init; } = AppendList<HandlerTimer>.Empty;
+
+    private protected AppendList<HandlerSend> SendList { get; init; } = AppendList<HandlerSend>.Empty;
 
     /// <summary>Converts a refusal to a result, so that handlers without a reply can return it.</summary>
     public static implicit operator HandlerResult(HandlerRefusal refusal)
@@ -199,11 +217,11 @@ public sealed record HandlerResult<TReply> : HandlerResult
         };
     }
 
-    private HandlerResult<TReply> With(HandlerEvent @event) => this with { Events = Events.Add(@event) };
+    private HandlerResult<TReply> With(HandlerEvent @event) => this with { EventList = EventList.Add(@event) };
 
-    private HandlerResult<TReply> With(HandlerTimer timer) => this with { Timers = Timers.Add(timer) };
+    private HandlerResult<TReply> With(HandlerTimer timer) => this with { TimerList = TimerList.Add(timer) };
 
-    private HandlerResult<TReply> With(HandlerSend send) => this with { Sends = Sends.Add(send) };
+    private HandlerResult<TReply> With(HandlerSend send) => this with { SendList = SendList.Add(send) };
 }
 
 /// <summary>What a handler's result does to the entity.</summary>

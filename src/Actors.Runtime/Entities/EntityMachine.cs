@@ -54,8 +54,8 @@ internal static class EntityMachine
         var tenant = EntityOwners.After(live, request);
         if (result.Change == HandlerChange.Remove) return Remove(image.State, fences, sends, reply, events, now.Utc, tenant);
         if (TimerList.Validate(result.Timers, now.Utc) is { } wrong) return Refuse(wrong);
+        if (TimerList.ValidateCount(live?.Timers, result.Timers) is { } tooMany) return Refuse(tooMany);
         var timers = TimerList.Apply(live?.Timers, result.Timers, now, request.Timer, request.Metadata);
-        if (timers?.Count > TimerList.CountMax) return Refuse(TimerList.RefuseCount(timers.Count));
         var changed = Next(live, result, request.Lifetime, now) with
         {
             State = state,
@@ -195,7 +195,7 @@ internal static class EntityMachine
         {
             Tags = result.Tags ?? live?.Tags ?? [],
             CreatedAt = created,
-            UpdatedAt = now.Utc,
+            UpdatedAt = created > now.Utc ? created : now.Utc,
             ExpiresAt = expires,
             OwnTtl = own,
         };

@@ -74,6 +74,7 @@ internal static class JsonSchemas
     {
         var described = new JsonSerializerOptions(options) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
         foreach (var converter in options.Converters.OfType<JsonConverter<double>>()) described.Converters.Remove(converter);
+        foreach (var converter in options.Converters.OfType<JsonConverter<float>>()) described.Converters.Remove(converter);
         return described;
     }
 }

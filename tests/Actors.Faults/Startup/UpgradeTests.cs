@@ -62,7 +62,7 @@ public sealed class UpgradeTests(StartupServers servers) : IClassFixture<Startup
         await using var old = await StartOldAsync(settings);
         settings[Store] = (await servers.EmbeddedAsync())[Store];
 
-        Assert.Contains($"(release 0.7). {Advice}", await RefusalOfAsync(settings), StringComparison.Ordinal);
+        Assert.Contains($"(release 0.8). {Advice}", await RefusalOfAsync(settings), StringComparison.Ordinal);
     }
 
     [Fact]

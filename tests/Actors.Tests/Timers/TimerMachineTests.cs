@@ -225,6 +225,18 @@ public sealed class TimerMachineTests
         Assert.Equal(row.Image.State!.Version, StateJson.Read<EntityState>(EntityState.Type.Write(row.Image.State!)).Version);
     }
 
+    [Fact]
+    public void A_new_entity_is_not_updated_before_it_is_created()
+    {
+        var command = Type.Read("set-life", ActorsJson.WriteRequest(new SetLife(20)), out _)!;
+        var request = new EntityRequest { Id = "a", Command = command, Lifetime = default };
+        var slowRead = new Moment(TimeSpan.Zero, T0) { Lag = TimeSpan.FromMilliseconds(3) };
+
+        var state = EntityMachine.Execute(new(null, 0), request, slowRead).Next!;
+
+        Assert.Equal(state.CreatedAt, state.UpdatedAt);
+    }
+
     /// <summary>A row with the due time that the store would have. Each write goes through its stored text.</summary>
     private sealed class Row
     {

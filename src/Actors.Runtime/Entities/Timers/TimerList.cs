@@ -33,7 +33,21 @@ internal static class TimerList
         return null;
     }
 
-    /// <summary>Sets and cancels timers, in order.</summary>
+    /// <summary>Refuses changes that would leave too many timers, without writing any of them.</summary>
+    internal static Refusal? ValidateCount(ImmutableList<StoredTimer>? timers, ImmutableArray<HandlerTimer> changes)
+    {
+        if ((timers?.Count ?? 0) + changes.Length <= CountMax) return null;
+        var names = (timers ?? []).Select(timer => timer.Name).ToHashSet();
+        foreach (var change in changes)
+        {
+            if (change.Command is null) names.Remove(change.Name);
+            else names.Add(change.Name);
+        }
+
+        return names.Count > CountMax ? RefuseCount(names.Count) : null;
+    }
+
+    /// <summary>Sets and cancels timers. The last change of a name counts.</summary>
     internal static ImmutableList<StoredTimer>? Apply(
         ImmutableList<StoredTimer>? timers,
         ImmutableArray<HandlerTimer> changes,
@@ -41,28 +55,21 @@ internal static class TimerList
         StoredTimer? fired = null,
         Metadata? metadata = null)
     {
-        foreach (var change in changes)
+        if (changes.IsEmpty) return timers;
+        var names = changes.Select(change => change.Name).ToHashSet();
+        var next = timers?.RemoveAll(timer => names.Contains(timer.Name)) ?? [];
+        foreach (var change in changes.Reverse().DistinctBy(change => change.Name).Reverse())
         {
-            timers = change.Command is { } command
-                ? Set(timers, Create(change, command, now, fired, metadata))
-                : Remove(timers, change.Name);
+            if (change.Command is { } command) next = Insert(next, Create(change, command, now, fired, metadata));
         }
 
-        return timers;
+        return next.IsEmpty ? null : next;
     }
-
-    internal static Refusal RefuseCount(int count) => new Refusal(
-        ActorsErrorCode.TooManyTimers,
-        $"The entity would have {count} timers, but can have at most {CountMax}. Nothing was changed. Cancel some, or use more entities.")
-        .With("timersMax", CountMax);
 
     internal static StoredTimer? Find(ImmutableList<StoredTimer>? timers, string name) => timers?.Find(timer => timer.Name == name);
 
     internal static ImmutableList<StoredTimer> Set(ImmutableList<StoredTimer>? timers, StoredTimer timer)
-    {
-        var others = Remove(timers, timer.Name) ?? [];
-        return others.Insert(others.FindLastIndex(other => other.NextAt <= timer.NextAt) + 1, timer);
-    }
+        => Insert(Remove(timers, timer.Name) ?? [], timer);
 
     internal static ImmutableList<StoredTimer>? Remove(ImmutableList<StoredTimer>? timers, string name)
     {
@@ -76,6 +83,14 @@ internal static class TimerList
         if (timers is null) return ImmutableDictionary<string, DateTimeOffset>.Empty;
         return timers.ToDictionary(timer => timer.Name, timer => timer.DueAt);
     }
+
+    private static Refusal RefuseCount(int count) => new Refusal(
+        ActorsErrorCode.TooManyTimers,
+        $"The entity would have {count} timers, but can have at most {CountMax}. Nothing was changed. Cancel some, or use more entities.")
+        .With("timersMax", CountMax);
+
+    private static ImmutableList<StoredTimer> Insert(ImmutableList<StoredTimer> others, StoredTimer timer)
+        => others.Insert(others.FindLastIndex(other => other.NextAt <= timer.NextAt) + 1, timer);
 
     private static StoredTimer Create(HandlerTimer timer, object command, Moment now, StoredTimer? fired, Metadata? metadata) => new()
     {
