@@ -7,10 +7,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Actors.Faults.Telemetry;
 
-/// <summary>A collector of our own: takes traces by OTLP over HTTP, and keeps the spans.</summary>
+/// <summary>A collector of our own: takes OTLP over HTTP, and keeps the spans, the names of histograms, and the log entries.</summary>
 internal sealed class OtlpReceiver : IAsyncDisposable
 {
     private readonly ConcurrentQueue<Span> _spans = [];
+    private readonly ConcurrentQueue<string> _histograms = [];
+    private readonly ConcurrentQueue<string> _logEntries = [];
     private readonly WebApplication _application;
     private readonly string _url = $"http://127.0.0.1:{LoopbackPorts.Next()}";
 
@@ -21,8 +23,8 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         builder.WebHost.UseUrls(_url);
         _application = builder.Build();
         _application.MapPost("/v1/traces", TakeAsync);
-        _application.MapPost("/v1/metrics", () => Results.Ok());
-        _application.MapPost("/v1/logs", () => Results.Ok());
+        _application.MapPost("/v1/metrics", TakeMetricsAsync);
+        _application.MapPost("/v1/logs", TakeLogsAsync);
     }
 
     internal static async Task<OtlpReceiver> StartAsync()
@@ -42,6 +44,10 @@ internal sealed class OtlpReceiver : IAsyncDisposable
 
     internal IReadOnlyList<Span> All => [.. _spans];
 
+    internal IReadOnlyList<string> Histograms => [.. _histograms];
+
+    internal IReadOnlyList<string> LogEntries => [.. _logEntries];
+
     internal IReadOnlyList<Span> Of(string traceId) => [.. _spans.Where(span => span.TraceId == traceId)];
 
     /// <summary>The spans of a trace, as soon as they are as told; they come from several processes, in any order.</summary>
@@ -55,11 +61,35 @@ internal sealed class OtlpReceiver : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _application.DisposeAsync();
 
-    private async Task TakeAsync(HttpRequest request)
+    private static async Task<IEnumerable<ProtobufFields>> ReadResourcesAsync(HttpRequest request)
     {
         using var body = new MemoryStream();
         await request.Body.CopyToAsync(body, request.HttpContext.RequestAborted);
-        foreach (var resource in new ProtobufFields(body.ToArray()).Messages(1))
+        return new ProtobufFields(body.ToArray()).Messages(1);
+    }
+
+    // In all three signals, the field 2 of a resource has its scopes, and that of a scope has its items.
+    private static async Task<IEnumerable<ProtobufFields>> ReadItemsAsync(HttpRequest request)
+        => (await ReadResourcesAsync(request)).SelectMany(resource => resource.Messages(2)).SelectMany(scope => scope.Messages(2));
+
+    private async Task TakeMetricsAsync(HttpRequest request)
+    {
+        const int histogram = 9;
+        foreach (var metric in await ReadItemsAsync(request))
+        {
+            if (metric.Messages(histogram).Any()) _histograms.Enqueue(metric.Text(1));
+        }
+    }
+
+    private async Task TakeLogsAsync(HttpRequest request)
+    {
+        const int body = 5;
+        foreach (var text in (await ReadItemsAsync(request)).SelectMany(entry => entry.Messages(body))) _logEntries.Enqueue(text.AnyValue());
+    }
+
+    private async Task TakeAsync(HttpRequest request)
+    {
+        foreach (var resource in await ReadResourcesAsync(request))
         {
             var service = resource.Messages(1).SelectMany(fields => Attributes(fields, 1)).First(one => one.Key == "service.name").Value;
             foreach (var scope in resource.Messages(2))
