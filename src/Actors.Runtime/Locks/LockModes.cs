@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Encodings.Web;
 
 namespace Actors.Locks;
@@ -6,10 +7,17 @@ namespace Actors.Locks;
 /// <summary>The rules for which leases of a lock can exist together.</summary>
 internal static class LockModes
 {
-    /// <summary>The maximum number of holders whatever the permits are, and the maximum size of their texts: they are stored in one row.</summary>
+    /// <summary>The maximum number of holders, whatever the permits are. They are stored in one row.</summary>
     private const int HoldersMax = 1000;
 
-    private const int HoldersCharactersMax = 300_000;
+    /// <summary>Leaves room in the row for the largest further holder, the history and revocations.</summary>
+    private const int HoldersBytesMax = 900_000;
+
+    /// <summary>The names, numbers and times of a holder.</summary>
+    private const int HolderBytes = 400;
+
+    /// <summary>The quotation marks, the colon and the comma of an entry of metadata.</summary>
+    private const int EntryBytes = 6;
 
     internal static bool AreCompatible(LockMode one, LockMode other) => (one, other) is
         (LockMode.Shared, LockMode.Shared or LockMode.Upgradeable) or (LockMode.Upgradeable, LockMode.Shared);
@@ -54,21 +62,24 @@ internal static class LockModes
 
     private static bool HasRoom(ImmutableArray<LockLease> holders)
     {
-        var characters = 0;
+        if (holders.Length >= HoldersMax) return false;
+        var bytes = 0;
         foreach (var holder in holders)
         {
-            characters += 400 + WeightOf(holder.Owner);
-            foreach (var (key, value) in holder.Metadata) characters += WeightOf(key) + WeightOf(value);
+            bytes += HolderBytes + BytesOf(holder.Id) + BytesOf(holder.Owner);
+            bytes += BytesOf(holder.By) + BytesOf(holder.Session) + BytesOf(holder.Scope);
+            foreach (var (key, value) in holder.Metadata) bytes += EntryBytes + BytesOf(key) + BytesOf(value);
         }
 
-        return holders.Length < HoldersMax && characters < HoldersCharactersMax;
+        return bytes < HoldersBytesMax;
     }
 
-    /// <summary>A character takes up to three bytes of the row, and six if it is escaped, as both halves of an emoji are.</summary>
-    private static int WeightOf(string text)
+    /// <summary>A character takes up to six bytes of the row if it is escaped, as both halves of an emoji are.</summary>
+    private static int BytesOf(string? text)
     {
-        var isPlain = !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
-        return isPlain ? text.Length : text.Length + text.Count(IsEscaped);
+        if (text is null) return 0;
+        var isPlain = !text.AsSpan().ContainsAnyExceptInRange(' ', '~') && !text.AsSpan().ContainsAny('"', '\\');
+        return isPlain ? text.Length : Encoding.UTF8.GetByteCount(text) + (5 * text.Count(IsEscaped));
     }
 
     private static bool IsEscaped(char character)
