@@ -23,8 +23,16 @@ internal sealed class UnusedSettings(IServiceProvider services, IConfiguration c
         if (services.GetService<TestHostMark>() is not null) return [];
         var place = services.GetService<LocalStorePlace>();
         var clustering = services.ReadUnvalidated<ClusteringOptions>().Provider;
-        string?[] faults = [ExplainProvider(place), ExplainDatabases(place), ExplainPostgres(place, clustering), ExplainRedis(clustering)];
+        List<string?> faults = [ExplainProvider(place)];
+        if (!IsLocalOnPurpose(place)) faults.AddRange(ExplainDatabases(place), ExplainPostgres(place, clustering), ExplainRedis(clustering));
         return faults.OfType<string>().Concat(ExplainOwnCluster());
+    }
+
+    /// <summary>Development and tests choose a local store beside the connection strings that the deployment uses.</summary>
+    private bool IsLocalOnPurpose(LocalStorePlace? place)
+    {
+        if (place is null || HostKinds.Of(services) == HostKind.Production) return false;
+        return place is not LocalStorePlace.DataFolder || configuration[Provider] is not null;
     }
 
     private string? ExplainProvider(LocalStorePlace? place)

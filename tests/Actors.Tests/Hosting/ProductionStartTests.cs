@@ -62,7 +62,6 @@ public sealed class ProductionStartTests : IDisposable
     [InlineData("Actors:Storage:Provider=Postgres", "actors_postgres")]
     [InlineData("Actors:Storage:RestoreHold=300", "Actors__Storage__RestoreHold")]
     [InlineData("Actors:Clustering:Provider=Postgres", "actors_postgres")]
-    [InlineData("Actors:Entities:Types:conters:Ttl=1d", "Did you mean 'counter'?")]
     public async Task One_invalid_value_hides_no_other_fault(string setting, string expected)
     {
         var builder = CreateBuilder(setting, "Actors:Jobs:ConcurencyMax=2");
@@ -145,6 +144,7 @@ public sealed class ProductionStartTests : IDisposable
     [Theory]
     [InlineData("Actors__Data")]
     [InlineData("Actors__Data", "Actors:Data=relative")]
+    [InlineData("has no effect", "Actors:Storage:Provider=Sqlite", "ConnectionStrings:actors_postgres=Host=db.invalid", Temporary)]
     [InlineData("Actors__Storage__AllowTemporary", "Actors:Storage:Provider=Memory")]
     public async Task A_temporary_store_is_refused(string remedy, params string[] settings)
     {

@@ -72,6 +72,18 @@ public sealed class SettingValueTests
     }
 
     [Theory]
+    [InlineData("Sqlite")]
+    [InlineData("Memory")]
+    public async Task A_test_chooses_a_local_store_beside_the_connection_strings_of_the_deployment(string provider)
+    {
+        await using var settings = await TestSettings.CheckAsync(
+            $"Actors:Storage:Provider={provider}",
+            "ConnectionStrings:actors_redis=redis.invalid",
+            "ConnectionStrings:actors_postgres=Host=db.invalid");
+        Assert.Empty(settings.Faults);
+    }
+
+    [Theory]
     [InlineData("OTEL_TRACES_EXPORTER=zipkin", "otlp")]
     [InlineData("OTEL_EXPORTER_OTLP_HEADERS=secret", "name=value")]
     public async Task A_variable_of_OpenTelemetry_without_effect_gets_a_warning(string setting, string advice)
