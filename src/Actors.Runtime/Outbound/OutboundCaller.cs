@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 
@@ -21,7 +20,6 @@ internal sealed class OutboundCaller : IDisposable
         _http = new HttpClient(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
-            AutomaticDecompression = DecompressionMethods.All,
             ConnectCallback = _connector.ConnectAsync,
             ConnectTimeout = TimeSpan.FromSeconds(10),
 
@@ -34,6 +32,7 @@ internal sealed class OutboundCaller : IDisposable
             Timeout = Timeout.InfiniteTimeSpan,
         };
         _http.DefaultRequestHeaders.UserAgent.ParseAdd("Actors");
+        _http.DefaultRequestHeaders.AcceptEncoding.ParseAdd(CompressedBody.Accepted);
     }
 
     public void Dispose()
@@ -98,7 +97,7 @@ internal sealed class OutboundCaller : IDisposable
         {
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, over.Token).ConfigureAwait(false);
             head = ReadHead(response);
-            return await ReplyBody.ReadAsync(head, response.Content, slot, over.Token).ConfigureAwait(false);
+            return await ReplyBody.ReadAsync(head, response, slot, over.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
         {

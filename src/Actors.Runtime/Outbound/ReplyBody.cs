@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using System.Text;
 using Actors.Input;
 
@@ -10,18 +11,29 @@ internal static class ReplyBody
     private const int BytesMax = 1024 * 1024;
 
     /// <summary>Returns the reply with the body's text.</summary>
+    /// <exception cref="IOException">The body has not arrived whole.</exception>
     internal static async Task<OutboundReply> ReadAsync(
-        OutboundReply head, HttpContent content, LargeBodySlot? slot, CancellationToken cancellationToken)
+        OutboundReply head, HttpResponseMessage response, LargeBodySlot? slot, CancellationToken cancellationToken)
     {
-        ArrayBufferWriter<byte> body;
+        var content = response.Content;
+        var received = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        var body = await ReceiveAsync(received, slot, cancellationToken).ConfigureAwait(false);
+
+        var isEmpty = body.WrittenCount == 0 && !EndsWithConnection(response);
+        using var plain = isEmpty ? null : CompressedBody.Open(content.Headers.ContentEncoding.LastOrDefault(), body.WrittenSpan);
         try
         {
-            body = await ReceiveAsync(content, slot, cancellationToken).ConfigureAwait(false);
+            if (plain is not null) body = await ReceiveAsync(plain, slot, cancellationToken).ConfigureAwait(false);
+        }
+        catch (EndOfStreamException) when (body.WrittenCount > BytesMax)
+        {
+            // The rest was not read.
+            return head with { Fault = OutboundFault.Undecodable };
         }
         catch (Exception exception) when (exception is InvalidDataException or InvalidOperationException)
         {
-            // The body is not compressed as its header says. Brotli reports that with the second type.
-            return head with { Fault = OutboundFault.Undecodable };
+            // Brotli throws the second type. What a proxy appends to a body that breaks off looks the same.
+            throw new IOException("The body is not compressed as its header says.");
         }
 
         var bytes = body.WrittenSpan[..Math.Min(body.WrittenCount, BytesMax)].ToArray();
@@ -29,12 +41,18 @@ internal static class ReplyBody
         return body.WrittenCount > BytesMax ? reply with { Fault = OutboundFault.Undecodable } : reply;
     }
 
+    /// <summary>Whether only the end of the connection has ended the body, so that a lost connection looks the same.</summary>
+    private static bool EndsWithConnection(HttpResponseMessage response)
+    {
+        if (response.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.NotModified) return false;
+        if (response.RequestMessage?.Method == HttpMethod.Head) return false;
+        return response.Content.Headers.ContentLength is null && response.Headers.TransferEncodingChunked is not true;
+    }
+
     /// <summary>Reads the body, but stops soon after the limit.</summary>
-    private static async Task<ArrayBufferWriter<byte>> ReceiveAsync(
-        HttpContent content, LargeBodySlot? slot, CancellationToken cancellationToken)
+    private static async Task<ArrayBufferWriter<byte>> ReceiveAsync(Stream stream, LargeBodySlot? slot, CancellationToken cancellationToken)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        var stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         while (bytes.WrittenCount <= BytesMax)
         {
             var read = await stream.ReadAsync(bytes.GetMemory(), cancellationToken).ConfigureAwait(false);
