@@ -25,9 +25,9 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
         if (!HasWantedName) return null;
         if (EventTypes.IsCopy(wanted, published)) return ReadCopy();
 
-        SubscriberInstruments.Skipped(received.Kind);
-        LogNamesake(received.Id, published, wanted);
-        return null;
+        throw new InvalidOperationException(
+            $"The event '{received.Type}' is a {published}, but a grain of its stream reads a {wanted}. Give the types different names, "
+            + "or let the grain read a base of both.");
     }
 
     /// <summary>Reads an event that has only a name: one of an entity, or a published one whose type is not recorded.</summary>
@@ -141,10 +141,4 @@ internal sealed partial class EventReader(FeedEvent received, Type wanted, ILogg
         Message = "A grain that reads {Wanted} did not get the event {EventId}, because '{EventType}' names no single type "
             + "that can be read. If the grain needs such events, read them as FeedEvent.")]
     private partial void LogSkipped(Guid eventId, string eventType, string wanted, Exception? exception);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "A grain that reads {Wanted} did not get the event {EventId}, which is a {Published}. "
-            + "Give the types different names, or let the grain read the published type.")]
-    private partial void LogNamesake(Guid eventId, Type published, Type wanted);
 }

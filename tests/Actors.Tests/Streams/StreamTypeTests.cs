@@ -2,6 +2,7 @@ using Actors.Feed;
 using Actors.Streams;
 using Actors.Testing;
 using Actors.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Actors.Tests.Streams;
 
@@ -78,22 +79,27 @@ public sealed class StreamTypeTests(BothProviders providers) : IClassFixture<Bot
         Assert.Equal(new Ours.Order("sku-1"), (await Host.FirstAsync(key)).Item);
     }
 
-    [Fact]
-    public async Task A_sibling_with_the_same_name_is_no_copy()
+    [Theory]
+    [InlineData(typeof(Web.Click), typeof(Mobile.Click))]
+    [InlineData(typeof(Ours.Order), typeof(Sorting.Order))]
+    public void An_event_of_another_type_with_the_same_name_fails_and_names_both(Type wanted, Type published)
     {
-        var key = ParityStreams.NewKey<Web.Click>();
-        await Host.PublishAsync<Visit>(key, new Mobile.Click("/mobile"));
-        await Host.PublishAsync<Visit>(key, new Web.Click("/web"));
-        Assert.Equal(new Web.Click("/web"), (await Host.FirstAsync(key)).Item);
-    }
+        var received = new FeedEvent
+        {
+            Cursor = "",
+            Kind = "stream",
+            Key = "a",
+            Version = 1,
+            Type = WireNames.Of(published),
+            At = default,
+            Id = Guid.NewGuid(),
+            Data = Url,
+        };
+        var reader = new EventReader(received, wanted, NullLogger.Instance);
 
-    [Fact]
-    public async Task A_record_with_other_members_is_no_copy()
-    {
-        var key = ParityStreams.NewKey<Ours.Order>();
-        await Host.PublishAsync<object>(key, new Sorting.Order("price"));
-        await Host.PublishAsync<object>(key, new Ours.Order("sku-1"));
-        Assert.Equal(new Ours.Order("sku-1"), (await Host.FirstAsync(key)).Item);
+        var failure = Assert.Throws<InvalidOperationException>(() => reader.ReadTyped(EventTypes.ExactNameOf(published)));
+
+        Assert.All([wanted, published], type => Assert.Contains($"{type}", failure.Message, StringComparison.Ordinal));
     }
 
     [Fact]
