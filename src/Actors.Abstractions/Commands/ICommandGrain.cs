@@ -134,11 +134,22 @@ public sealed record CommandCall
     [Id(20)]
     internal bool HasUniqueId { get; init; }
 
+    /// <summary>The <see cref="RepeatedWork.Span"/> of the work that has chosen the request id, or null.</summary>
+    [Id(21)]
+    internal TimeSpan? RepeatedFor { get; init; }
+
     /// <summary>Whether the caller retries the request under the same id after this refusal.</summary>
     public bool Retries(Refusal refusal)
     {
         ArgumentNullException.ThrowIfNull(refusal);
         return RetriedCodes.Contains(AnyCode) || RetriedCodes.Contains(refusal.Reason ?? WireNames.Of(refusal.Code));
+    }
+
+    /// <summary>Returns how long a target keeps the receipt, if its own setting is <paramref name="usual"/>.</summary>
+    internal TimeSpan RetentionAt(TimeSpan usual)
+    {
+        if (ReceiptRetention is { } asked) return asked;
+        return RepeatedFor is { } span && span > usual ? span : usual;
     }
 }
 

@@ -18,7 +18,7 @@ internal static class FilteredCalls
     internal static string? ExplainMissingFilter(IServiceProvider services)
         => ActorsContext.Current.MentionsTenant && !services.GetServices<IActorsFilter>().Any() ? NoFilter : null;
 
-    /// <summary>Makes the call's context current, and runs the filters around the code.</summary>
+    /// <summary>Makes the call's context current, and runs the filters around the code. Throws its exception without wrappers.</summary>
     /// <param name="services">The services of this call.</param>
     /// <param name="call">The call.</param>
     /// <param name="code">Resolves the application's service, and calls it.</param>
@@ -29,7 +29,7 @@ internal static class FilteredCalls
         Services.Value = services;
         var filters = services.GetServices<IActorsFilter>();
         var outermost = filters.Reverse().Aggregate(code, (inner, filter) => () => RunAsync(filter, call, inner));
-        await outermost().ConfigureAwait(false);
+        await WrappedExceptions.RunAsync(outermost).ConfigureAwait(false);
     }
 
     private static async Task RunAsync(IActorsFilter filter, ActorsCall call, Func<Task> inner)
@@ -52,10 +52,8 @@ internal static class FilteredCalls
         Task Proceed()
         {
             if (Interlocked.Increment(ref calls) > 1) throw Mistake(filter, "has called 'proceed' twice. Actors repeats a failed call");
-            return running = StartAsync();
+            return running = WrappedExceptions.RunAsync(inner);
         }
-
-        async Task StartAsync() => await inner().ConfigureAwait(false);
     }
 
     private static InvalidOperationException Mistake(IActorsFilter filter, string what)

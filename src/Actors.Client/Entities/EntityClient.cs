@@ -229,6 +229,7 @@ public sealed class EntityClient
         IfExists = options is { IfExists: true },
         Fence = options?.Fence,
         KeepsReply = options is { AtMostOnce: false, RequestId: not null },
+        RepeatedFor = options?.RequestId is null ? null : RepeatedWork.Span,
         KnowsHandlerFailures = true,
         HasUniqueId = options?.RequestId is null,
     };

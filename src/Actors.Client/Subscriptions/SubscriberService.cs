@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using Actors.Calls;
+using Actors.Commands;
 using Actors.Contracts;
 using Actors.Feed;
 using Actors.Hosting;
@@ -133,6 +134,7 @@ internal sealed class SubscriberService : BackgroundService
         // The event is not the cause, so it must not become a dead letter.
         if (FilteredCalls.ExplainMissingFilter(services) is { } missing) throw new OutageException(missing);
 
+        RepeatedWork.Enter(SubscriptionRules.ReceiptRetention);
         using var work = UnsavedWork.Begin();
         await FilteredCalls.RunAsync(services, call, () => _handle(services, contexts, call.CancellationToken)).ConfigureAwait(false);
         if (work.Explain("subscriber") is { } unsaved) throw new InvalidOperationException(unsaved);

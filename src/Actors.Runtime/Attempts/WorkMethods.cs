@@ -1,3 +1,4 @@
+using Actors.Commands;
 using Actors.Jobs;
 using Actors.Sagas;
 
@@ -23,6 +24,7 @@ internal static class WorkMethods
             throw new StepTargetException(missing) { IsMissing = true };
         }
 
+        RepeatedWork.Enter(DurableCommand.StepRetention);
         var call = new ActorsCall { Context = ActorsContext.Current, Target = callee, CancellationToken = cancellationToken };
         using var work = UnsavedWork.Begin(isJob: noun == "job");
         await FilteredCalls.RunAsync(scope, call, method).ConfigureAwait(false);

@@ -26,15 +26,13 @@ internal abstract record DeliveryOutcome
         /// <summary>Whether the destination has asked all events to wait. A batch is then not split: its first event shows the error.</summary>
         internal bool IsThrottled { get; init; }
 
-        internal static Failed From(Exception exception) => exception switch
+        internal static Failed From(Exception exception) => exception.Unwrap() switch
         {
             OutageException outage => new(outage.Message, IsOutage: true, outage.RetryAfter) { Cause = exception },
-
-            AggregateException { InnerExceptions: [ActorsException refused] } => From(refused),
             ActorsException refused => new(Explain(refused), IsOutageOf(refused.Code)) { Cause = exception },
 
             // Other messages may need their type, such as that of a missing key.
-            _ => new($"{exception.GetType().Name}: {exception.Message}") { Cause = exception },
+            var other => new($"{other.GetType().Name}: {other.Message}") { Cause = exception },
         };
 
         // The event is not the cause, and must take effect when a build can run its target.

@@ -13,7 +13,7 @@ internal delegate Decision<EntityState, CommandReply> CommandDecider(RecordImage
 /// <param name="retention">How long a receipt is kept if its call does not say.</param>
 internal sealed class CommandCommits(RecordCell<EntityState> cell, EntityType type, TimeSpan retention)
 {
-    internal TimeSpan RetentionOf(CommandCall call) => call.ReceiptRetention ?? retention;
+    internal TimeSpan RetentionOf(CommandCall call) => call.RetentionAt(retention);
 
     /// <exception cref="RequestIdReusedException">The request id belongs to another request. Nothing was written.</exception>
     internal async Task<InboxReply> CommitAsync(CommandCall call, CommandDecider decide)

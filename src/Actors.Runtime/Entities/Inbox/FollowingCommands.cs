@@ -14,7 +14,7 @@ namespace Actors.Entities;
 /// <param name="type">The entity's type.</param>
 /// <param name="record">The type of its record.</param>
 /// <param name="requestOf">Makes the request for the machine.</param>
-/// <param name="retention">How long receipts are kept.</param>
+/// <param name="retention">How long a receipt is kept if its call does not say.</param>
 /// <param name="tenant">The caller's tenant, or null.</param>
 internal sealed class FollowingCommands(
     CommandCall first,
@@ -61,13 +61,14 @@ internal sealed class FollowingCommands(
     private Step? TryDecide(CommandCall call, RecordImage<EntityState> image, Moment now)
     {
         if (!IsPlain(call)) return null;
-        var identity = call.RequestId is null ? null : CommandIdentities.Of(call, type, retention, EntityReceipts.Read, tenant);
+        var kept = call.RetentionAt(retention);
+        var identity = call.RequestId is null ? null : CommandIdentities.Of(call, type, kept, EntityReceipts.Read, tenant);
         if (identity is { Others.IsEmpty: false } && ScopedRequests.TenantOf(call, tenant) is null) return null;
         try
         {
             if (type.Read(call.Command, call.Body, out _, call.IsStored) is not { } command) return null;
             var executed = EntityMachine.Execute(image, requestOf(call, command), now);
-            var decision = EntityReceipts.Settle(call, executed, image, retention, now);
+            var decision = EntityReceipts.Settle(call, executed, image, kept, now);
             if (!IsFromHandler(decision.Reply)) return null;
             if (!decision.Writes || decision.Next is null) return null;
 
@@ -75,7 +76,7 @@ internal sealed class FollowingCommands(
             var state = RecordWrites.Serialize(record, decision.Next);
             var reply = (identity?.Write ?? EntityReceipts.Write)(decision.Reply);
             var events = decision.Events.Sum(@event => StateJson.WriteWhole(@event.Data, @event.Data.GetType()).Length);
-            var receipts = identity?.Ids.Select(id => new NewReceipt(id, identity.BodyHash, reply, retention)) ?? [];
+            var receipts = identity?.Ids.Select(id => new NewReceipt(id, identity.BodyHash, reply, kept)) ?? [];
             return new Step(decision, [.. receipts], state.Length + reply.Length + events);
         }
         catch (Exception)
