@@ -52,6 +52,13 @@ public sealed record OpenSubscription([property: Id(0)] EventSelection Events, [
     /// <summary>Whether <see cref="From"/> is the start of the subscriber's host, and no time that a user has chosen.</summary>
     [Id(5)]
     internal bool StartsWithHost { get; init; }
+
+    /// <summary>
+    /// The start of the subscriber's host, if that has begun to work before its selection was stored; otherwise null. Such a command
+    /// changes the selection only if it adds events, and goes back for those that were passed over since then.
+    /// </summary>
+    [Id(6)]
+    internal DateTimeOffset? LateSince { get; init; }
 }
 
 /// <summary>The progress of one lane, from its owner.</summary>

@@ -19,6 +19,12 @@ internal sealed partial class SelectionClaim(
     /// <summary>Creates the subscription or gives it this build's events, as soon as that takes none from a running build.</summary>
     internal async Task ClaimAsync(CancellationToken cancellationToken)
     {
+        if (settings.Registration is { IsMissing: true } registration)
+        {
+            await opener.OpenLateAsync(cancellationToken).ConfigureAwait(false);
+            registration.IsMissing = false;
+        }
+
         var current = await FindObstacleAsync(cancellationToken).ConfigureAwait(false);
         if (current is not null && !await MayReplaceAsync(current, cancellationToken).ConfigureAwait(false))
         {

@@ -30,6 +30,7 @@ internal sealed partial class SelectionRegistrar : IJoinStep
 
     internal static void Add(IServiceCollection services, SubscriberSettings settings)
     {
+        settings.Registration.IsMissing = true;
         services.AddSingleton(new Selection(settings));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IJoinStep, SelectionRegistrar>());
     }
@@ -55,6 +56,7 @@ internal sealed partial class SelectionRegistrar : IJoinStep
             try
             {
                 await new SelectionClaim(settings, opener, actors, _time, _logger).AddEventsAsync(limit.Token).ConfigureAwait(false);
+                settings.Registration.IsMissing = false;
             }
             catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
             {
@@ -66,10 +68,20 @@ internal sealed partial class SelectionRegistrar : IJoinStep
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Subscription '{Subscription}' could not be registered before this process began to work. Retrying. If this build adds "
-            + "the subscription or an event type, it may miss events until then. To get them, seek to the time of this start.")]
+        Message = "Subscription '{Subscription}' could not be registered before this process began to work. Retrying.")]
     private static partial void LogNotRegistered(ILogger logger, Exception exception, string subscription);
 
     /// <summary>A subscriber that this process has added.</summary>
     internal sealed record Selection(SubscriberSettings Settings);
+}
+
+/// <summary>Tells a subscriber what has become of the registration at its host's start.</summary>
+internal sealed class SelectionRegistration
+{
+    /// <summary>Whether the host works although its selection may not be stored.</summary>
+    internal bool IsMissing
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 }

@@ -34,6 +34,9 @@ internal sealed record SubscriberSettings(
     /// <summary>Whether all events of a batch have the same context. A webhook gets none, so only subscribers need that.</summary>
     internal bool SeparatesContexts { get; init; }
 
+    /// <summary>All copies of these settings share it.</summary>
+    internal SelectionRegistration Registration { get; } = new();
+
     internal SubscriptionConfiguration Configuration { get; init; }
         = new() { Events = Subscription.Events, Filters = Subscription.Filters };
 }

@@ -16,9 +16,18 @@ internal sealed class SubscriptionOpener(SubscriberSettings settings, ActorsClie
     /// <summary>If the subscription is deleted after this, it begins again with the next event.</summary>
     internal void NoteExisting() => _hasExisted = true;
 
-    internal async Task<SubscriptionDescription> OpenAsync(CancellationToken cancellationToken)
+    internal Task<SubscriptionDescription> OpenAsync(CancellationToken cancellationToken)
+        => OpenAsync(settings.Subscription, cancellationToken);
+
+    /// <summary>Adds this build's events, also those since the start of the host.</summary>
+    internal async Task OpenLateAsync(CancellationToken cancellationToken)
     {
-        var command = settings.Subscription;
+        var started = await FindHostStartAsync(cancellationToken).ConfigureAwait(false);
+        await OpenAsync(settings.Subscription with { LateSince = started }, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<SubscriptionDescription> OpenAsync(OpenSubscription command, CancellationToken cancellationToken)
+    {
         if (command.From is null && !_hasExisted)
         {
             var started = await FindHostStartAsync(cancellationToken).ConfigureAwait(false);

@@ -33,8 +33,10 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
 
         var marked = command with { To = destinations.MarkSecrets(command.To) };
         var salt = command.To is null ? null : Guid.NewGuid().ToString("N");
-        var reply = await Cell.ExecuteAsync(
-            (image, now) => SubscriptionMachine.Open(image, marked, start.Cursor, now, Describe, salt, start.GapUntil));
+        var hostStart = command.LateSince is { } since ? await starts.FindCursorAsync(since, cancellationToken) : null;
+        var reply = await Cell.ExecuteAsync((image, now) => hostStart is not null && image.State is { To: null }
+            ? LateRegistration.Open(image, marked, hostStart, Describe)
+            : SubscriptionMachine.Open(image, marked, start.Cursor, now, Describe, salt, start.GapUntil));
 
         // That nothing had to change is known from memory alone.
         if (reply is SubscriptionReply.Done { Created: false }) await Cell.ConfirmAsync();

@@ -45,6 +45,7 @@ internal static class SubscriptionMachine
             Events = command.Events,
             Filters = command.Filters,
             To = command.To,
+            SelectedSince = LateRegistration.AddsEvents(state, command) ? now.Latest : state.SelectedSince,
             Revision = image.VersionAfter(),
             Lanes = [.. state.Lanes.Select(lane => Reconfigure(lane, now))],
         };
@@ -167,6 +168,7 @@ internal static class SubscriptionMachine
         Filters = command.Filters,
         To = command.To,
         CreatedAt = now.Utc,
+        SelectedSince = command.StartsWithHost ? now.Latest : null,
         Lanes = [.. Enumerable.Repeat(new LaneState { Position = start }, SubscriptionRules.Lanes)],
     };
 

@@ -49,6 +49,10 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
         return command.StartsWithHost && !IsPastRetention(command.From, now) ? start with { GapUntil = null } : start;
     }
 
+    /// <summary>Returns the cursor before the first event from a time on.</summary>
+    internal Task<FeedCursor> FindCursorAsync(DateTimeOffset time, CancellationToken cancellationToken)
+        => store.AskAsync(one => one.FeedStartAsync(new FeedStart(time), cancellationToken));
+
     /// <summary>For a seek, which is refused if its time is before the retention and events were deleted since.</summary>
     internal async Task<SubscriptionStart> ResolveSeekAsync(string? to, DateTimeOffset now, CancellationToken cancellationToken)
     {

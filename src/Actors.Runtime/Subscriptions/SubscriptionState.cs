@@ -28,6 +28,9 @@ internal sealed record SubscriptionState
 
     public required DateTimeOffset CreatedAt { get; init; }
 
+    /// <summary>Before this time, lanes may have passed over events that a subscriber selects now. Null: they have not.</summary>
+    public DateTimeOffset? SelectedSince { get; init; }
+
     public SubscriptionStatus Status { get; init; } = SubscriptionStatus.Active;
 
     /// <summary>Why it was paused or has stopped.</summary>

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
+using static Actors.Tests.Jobs.RepeatedWorkTests;
 
 namespace Actors.Tests.Subscriptions;
 
@@ -77,6 +78,50 @@ public sealed class SubscriberDeploymentTests
 
         var warnings = logs.Collector.GetSnapshot().Where(log => log.Level == LogLevel.Warning).Select(log => log.Message);
         Assert.Contains(warnings, warning => warning.Contains("'refused' could not be registered", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_build_that_registers_late_gets_the_events_that_the_old_one_has_passed_over()
+    {
+        var isRefusing = false;
+        await using var cluster = await SiloCluster.StartAsync(1, (build, actors) =>
+        {
+            actors.AddEntity<Note>().AddEntity<Till>().Services.AddSingleton(_handled);
+            actors.Services.AddSingleton<IIncomingGrainCallFilter>(new RefusedOpening(() => Volatile.Read(ref isRefusing)));
+            actors.Services.AddSubscriber<Recorder>("changed", options =>
+            {
+                options.On("entity/note");
+                if (build > 0) options.On("entity/till");
+            });
+        });
+        await WriteAndAwaitAsync("old-before");
+
+        Volatile.Write(ref isRefusing, true);
+        await cluster.AddAsync();
+        await cluster.Client.Entities.Get<Till>("new-early").ExecuteAsync(new Pay(), cancellationToken: Cancel);
+
+        // Each lane gets a later event, and saves a position after the new one.
+        await Task.WhenAll(Enumerable.Range(0, 64).Select(number => WriteAndAwaitAsync($"old-{number}")));
+        await Eventually.HoldsAsync(async () => await cluster.Client.Subscriptions.DescribeAsync("changed") is { Lag.Events: 0 });
+        Volatile.Write(ref isRefusing, false);
+
+        await Eventually.HoldsAsync(() => _handled.Keys.Contains("new-early"));
+        Assert.Single(_handled.Keys, "old-before");
+
+        async Task WriteAndAwaitAsync(string key)
+        {
+            await cluster.Client.Entities.Get<Note>(key).ExecuteAsync(new Write(1));
+            await Eventually.HoldsAsync(() => _handled.Keys.Contains(key));
+        }
+    }
+
+    private sealed class RefusedOpening(Func<bool> isRefusing) : IIncomingGrainCallFilter
+    {
+        public Task Invoke(IIncomingGrainCallContext context)
+        {
+            var isOpening = context.Grain is ISubscriptionGrain && context.MethodName == nameof(ISubscriptionGrain.OpenAsync);
+            return isOpening && isRefusing() ? throw new InvalidOperationException("Not yet.") : context.Invoke();
+        }
     }
 
     private sealed class Handled
