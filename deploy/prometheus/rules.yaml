@@ -312,6 +312,13 @@ groups:
         annotations:
           summary: No silo has the code of some unfinished sagas or jobs.
           description: Run 'actors doctor', which names them. Deploy a build that has their version.
+      - alert: ActorsBadRecord
+        expr: max(actors_problems{problem="bad-record"}) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: A silo cannot read or write a stored record, and skips it.
+          description: Run 'actors doctor', which names it, and says what to do.
       - alert: ActorsRoleVacant
         expr: max(actors_problems{problem="vacant-role"}) > 0
         for: 5m

@@ -23,6 +23,7 @@ internal static class OrleansLogLevels
         ("Actors.Jobs.JobClassService", LogLevel.Warning),
         ("Actors.Jobs.JobService", LogLevel.Warning),
         ("Actors.Locks.LockQueueService", LogLevel.Warning),
+        ("Actors.Overview.BadRecordService", LogLevel.Warning),
         ("Actors.Sagas.SagaBuildService", LogLevel.Warning),
         ("Actors.Schedules.ScheduleBuildService", LogLevel.Warning),
         ("Actors.Erasure.RunningMethodService", LogLevel.Warning),

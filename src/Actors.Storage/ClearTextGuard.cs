@@ -31,13 +31,25 @@ internal sealed partial class ClearTextGuard(SecretCipher cipher, bool requiresK
     }
 
     /// <summary>Call this before a write with a secret is sent to a database.</summary>
-    /// <exception cref="StoreOverloadedException">The write must not be sent.</exception>
+    /// <exception cref="ArgumentException">This silo can never store the write.</exception>
+    /// <exception cref="StoreOverloadedException">The write must not be sent now.</exception>
     internal async Task AdmitAsync(IStoreMember member, RecordKey record)
+    {
+        if (await IsAllowedAsync(member, record).ConfigureAwait(false)) return;
+
+        var reason = requiresKey ? KeyMissing : Refusal;
+        if (Interlocked.Exchange(ref _hasLoggedRefusal, 1) == 0) LogRefused(record, reason);
+        throw new ArgumentException(reason);
+    }
+
+    private async Task<bool> IsAllowedAsync(IStoreMember member, RecordKey record)
     {
         try
         {
-            if (cipher.HasKeys) await MarkAsync(member, CancellationToken.None).ConfigureAwait(false);
-            else await AdmitClearTextAsync(member, record).ConfigureAwait(false);
+            if (!cipher.HasKeys) return !requiresKey && !await IsEncryptedAsync(member).ConfigureAwait(false);
+
+            await MarkAsync(member, CancellationToken.None).ConfigureAwait(false);
+            return true;
         }
         catch (Exception exception) when (exception is not StoreOverloadedException)
         {
@@ -55,15 +67,6 @@ internal sealed partial class ClearTextGuard(SecretCipher cipher, bool requiresK
         if (isMarked || member.Meta is not { } meta) return;
         await meta.SetAsync(MetaKeys.Encrypted, "true", cancellationToken).ConfigureAwait(false);
         _markedEpochs[member] = epoch;
-    }
-
-    private async Task AdmitClearTextAsync(IStoreMember member, RecordKey record)
-    {
-        if (!requiresKey && !await IsEncryptedAsync(member).ConfigureAwait(false)) return;
-
-        var reason = requiresKey ? KeyMissing : Refusal;
-        if (Interlocked.Exchange(ref _hasLoggedRefusal, 1) == 0) LogRefused(record, reason);
-        throw new StoreOverloadedException(reason);
     }
 
     private async Task<bool> IsEncryptedAsync(IStoreMember member)

@@ -43,6 +43,7 @@ internal sealed class RecordStore : IAsyncDisposable
         _members = new StoreMembers(_drivers, _router, new ClearTextGuard(_cipher, options.IsProduction, logger), options, time, logger);
         _commits = [.. databases.Select(NewQueue)];
         Growth = new StoreGrowth(_drivers, _router, logger);
+        BadRecords = new BadRecords(ReadEncryptedAsync, SendAsync, EpochOf, _cipher, logger);
 
         CommitQueue NewQueue(IRecordDatabase database, int index)
             => new(database, options, time, logger) { OnAnswered = writes => OnAnswered(index, writes), OnMoved = CommitLaterAsync };
@@ -67,6 +68,8 @@ internal sealed class RecordStore : IAsyncDisposable
     internal SlotMap Map => _router.Map;
 
     internal StoreGrowth Growth { get; }
+
+    internal BadRecords BadRecords { get; }
 
     internal HighWaterMarks Marks => _members.Marks;
 
@@ -114,7 +117,7 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <summary>
     /// Commits the write in the next batch. Continuations without a scheduler run before the batch's other callers, so they must not block.
     /// </summary>
-    /// <exception cref="ArgumentException">The write exceeds a limit. Nothing was sent.</exception>
+    /// <exception cref="ArgumentException">The write exceeds a limit, or has a secret that needs a key. Nothing was sent.</exception>
     /// <exception cref="WriteFailedException">The database refused this write with an error. Nothing of it was written.</exception>
     /// <exception cref="CommitUnknownException">The outcome of the write is unknown.</exception>
     public Task<WriteResult> CommitAsync(RecordWrite write)
@@ -128,8 +131,7 @@ internal sealed class RecordStore : IAsyncDisposable
 
     public async Task<RecordSnapshot> ReadAsync(RecordKey key, CancellationToken cancellationToken)
     {
-        var reading = _router.AskOwnerAsync(key, database => _readers[database].ReadAsync(key, cancellationToken), cancellationToken);
-        var read = await reading.ConfigureAwait(false);
+        var read = await ReadEncryptedAsync(key, cancellationToken).ConfigureAwait(false);
         return read.Record is { } record ? read with { Record = _cipher.Decrypt(record) } : read;
     }
 
@@ -186,8 +188,7 @@ internal sealed class RecordStore : IAsyncDisposable
         var page = await reading.ConfigureAwait(false);
         return page with { Records = [.. page.Records.Select(Decrypt)] };
 
-        StoredRecord Decrypt(StoredRecord record)
-            => query.EmptiesUndecryptable && !_cipher.HasKeyOf(record.State) ? record with { State = "" } : _cipher.Decrypt(record);
+        StoredRecord Decrypt(StoredRecord record) => query.EmptiesUndecryptable ? _cipher.DecryptOrEmpty(record) : _cipher.Decrypt(record);
     }
 
     public async Task<long> CountAsync(RecordQuery query, CancellationToken cancellationToken)
@@ -287,6 +288,9 @@ internal sealed class RecordStore : IAsyncDisposable
         foreach (var reader in _readers) await reader.DisposeAsync().ConfigureAwait(false);
         foreach (var database in _databases) await database.DisposeAsync().ConfigureAwait(false);
     }
+
+    private Task<RecordSnapshot> ReadEncryptedAsync(RecordKey key, CancellationToken cancellationToken)
+        => _router.AskOwnerAsync(key, database => _readers[database].ReadAsync(key, cancellationToken), cancellationToken);
 
     private async Task<RecordPage> PageOfAllAsync(RecordQuery query, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.Storage;
@@ -29,7 +30,7 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
             || write.Events.Any(static one => IsPlainSecret(one.Data))
             || write.Receipts.Any(static one => IsPlainSecret(one.Reply));
 
-        static bool IsPlainSecret(string text) => text.Contains(Mark, StringComparison.Ordinal) && !TextCipher.IsEncrypted(text);
+        static bool IsPlainSecret(string text) => text.Contains(Mark, StringComparison.Ordinal) && MarkOfSecret().IsMatch(text);
     }
 
     /// <summary>All receipts are encrypted, with the hash of their request, from which a short secret could be guessed.</summary>
@@ -41,6 +42,20 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     };
 
     internal StoredRecord Decrypt(StoredRecord stored) => Decrypt(stored.Key, stored.State) is { } state ? stored with { State = state } : stored;
+
+    /// <summary>Returns a row with an empty state if its key is missing, or its text was changed.</summary>
+    internal StoredRecord DecryptOrEmpty(StoredRecord stored)
+    {
+        if (!TextCipher.IsEncrypted(stored.State)) return stored;
+        try
+        {
+            return stored with { State = _texts.Decrypt(NameOf(stored.Key), stored.State) ?? "" };
+        }
+        catch (CryptographicException)
+        {
+            return stored with { State = "" };
+        }
+    }
 
     internal StoredEvent Decrypt(StoredEvent stored)
     {
@@ -76,6 +91,10 @@ internal sealed partial class SecretCipher(IReadOnlyList<string> keys, ILogger l
     }
 
     private static byte[] NameOf(RecordKey record) => Encoding.UTF8.GetBytes($"{record.Kind}\0{record.Key}");
+
+    /// <summary>The mark as the name of a member, also in JSON that is inside a string, or at the start of a grain's state.</summary>
+    [GeneratedRegex("""^\$actors-secret |\$actors-secret(\\*"|\\+u0022)(\s|\\+[nrt])*:""")]
+    private static partial Regex MarkOfSecret();
 
     [LoggerMessage(Level = LogLevel.Error, Message = "'{Record}' is encrypted with a key that this silo does not have. Add the key to Actors:Storage:SecretKeys. This is logged once.")]
     private partial void LogKeyMissing(RecordKey record);

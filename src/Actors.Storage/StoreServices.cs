@@ -14,6 +14,8 @@ internal abstract class StoreService(RecordStore store)
     /// <summary>Whether the whole store is paused until an operator resumes it.</summary>
     internal bool AwaitsResume => Store.HoldLeft(epoch: 0) == StoreRecovery.Endless;
 
+    internal BadRecords BadRecords => Store.BadRecords;
+
     protected RecordStore Store => store;
 }
 

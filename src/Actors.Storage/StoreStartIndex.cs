@@ -10,7 +10,7 @@ internal sealed class StoreStartIndex(
         var pages = await AskAllAsync(part, (index, share) => index.ListAsync(share, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         var page = RecordPage.Merge(pages, query.Order, query.Records);
-        return page with { Records = [.. page.Records.Select(cipher.Decrypt)] };
+        return page with { Records = [.. page.Records.Select(cipher.DecryptOrEmpty)] };
     }
 
     public async Task<long> CountAsync(StartQuery query, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -52,7 +53,11 @@ internal sealed class TextCipher(IReadOnlyList<string> keys)
     /// <exception cref="CryptographicException">The text was changed, or has another name.</exception>
     internal string? Decrypt(byte[] name, string encrypted)
     {
-        ReadOnlySpan<byte> bytes = Convert.FromBase64String(encrypted[Prefix.Length..]);
+        var base64 = encrypted[Prefix.Length..];
+        var isWhole = Base64.IsValid(base64, out var length) && length >= TagEnd;
+        if (!isWhole) throw new CryptographicException("The encrypted text is damaged.");
+
+        ReadOnlySpan<byte> bytes = Convert.FromBase64String(base64);
         foreach (var (id, key) in _keys)
         {
             if (!bytes.StartsWith(id)) continue;

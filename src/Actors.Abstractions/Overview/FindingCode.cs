@@ -36,6 +36,7 @@ internal enum FindingCode
     OutboxSilent = 127,
     OutboxFailed = 128,
     OutboxUnreadable = 129,
+    BadRecord = 130,
 
     // Warnings
     SiloLost = 200,

@@ -25,9 +25,20 @@ internal sealed class RecordFaultException : Exception
     /// <summary>
     /// The kind of failure: <see cref="ActorsErrorCode.Fenced"/>, <see cref="ActorsErrorCode.RowHeld"/>,
     /// <see cref="ActorsErrorCode.Overloaded"/>, <see cref="ActorsErrorCode.Unavailable"/> or <see cref="ActorsErrorCode.OutcomeUnknown"/>.
+    /// A write that can never be stored has <see cref="ActorsErrorCode.InvalidRequest"/>.
     /// </summary>
     [Id(0)]
     public ActorsErrorCode Code { get; private set; }
+
+    /// <summary>Whether the record's row cannot be read: it is damaged, or needs a key or a release that the silo lacks.</summary>
+    [Id(1)]
+    public bool IsUnreadable { get; init; }
+
+    /// <summary>Whether the store refuses the write however often it is repeated.</summary>
+    public bool IsRefused => Code == ActorsErrorCode.InvalidRequest;
+
+    /// <summary>Whether the cause is in this record or this write, so that a retry does not help.</summary>
+    public bool IsPermanent => IsUnreadable || IsRefused;
 
     /// <summary>The original exception; null on the caller's side.</summary>
     public Exception? Cause => _cause;

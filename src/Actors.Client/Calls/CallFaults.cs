@@ -11,6 +11,7 @@ internal static class CallFaults
         ActorsErrorCode.RowHeld when mayHaveHappened => Unknown(" A transaction in the database holds the row."),
         _ when mayHaveHappened => Unknown(""),
         ActorsErrorCode.RowHeld => new Refusal(ActorsErrorCode.RowHeld, last.Message),
+        ActorsErrorCode.InvalidRequest => new Refusal(ActorsErrorCode.InvalidRequest, last.Message),
         ActorsErrorCode.Unavailable => new Refusal(ActorsErrorCode.Unavailable, last.Message),
         ActorsErrorCode.Overloaded => new Refusal(ActorsErrorCode.Overloaded, last.Message).With("retryAfterSeconds", "1"),
         _ => new Refusal(ActorsErrorCode.Unavailable, "The service did not respond in time. Nothing was changed. Try again."),
@@ -28,8 +29,9 @@ internal static class CallFaults
     internal static bool NothingHappened(Exception exception) => exception is RecordFaultException { Code: ActorsErrorCode.Fenced };
 
     /// <summary>Whether nothing was changed, and an immediate retry would most likely end in the same way.</summary>
-    internal static bool NotNow(Exception exception)
-        => exception is RecordFaultException { Code: ActorsErrorCode.Overloaded or ActorsErrorCode.RowHeld or ActorsErrorCode.Unavailable };
+    internal static bool NotNow(Exception exception) => exception
+        is RecordFaultException { Code: ActorsErrorCode.Overloaded or ActorsErrorCode.RowHeld or ActorsErrorCode.Unavailable }
+        or RecordFaultException { IsRefused: true };
 
     // Orleans passes on exceptions that end a silo's own work in the middle of a call: an activation that fails to start throws a
     // cancellation, a silo that stops disposes its services.
@@ -41,15 +43,15 @@ internal static class CallFaults
         or ObjectDisposedException;
 
     /// <summary>Whether a method of the application's was interrupted, as opposed to having an exception as its answer.</summary>
-    internal static bool InterruptsMethod(Exception exception) => exception switch
+    internal static bool InterruptsMethod(Exception exception) => exception.Unwrap() switch
     {
         ActorsException fault => fault.Code is ActorsErrorCode.OutcomeUnknown or ActorsErrorCode.Unavailable,
 
         // Orleans' timeouts have no cause. That of a lock which is held has one.
-        TimeoutException => exception.InnerException is null,
+        TimeoutException timeout => timeout.InnerException is null,
 
         // Orleans wraps what a storage provider throws, also for a state that is too large.
         OrleansException { InnerException: ArgumentException } => false,
-        _ => OutcomeIsUnknown(exception),
+        var other => OutcomeIsUnknown(other),
     };
 }

@@ -95,19 +95,32 @@ public sealed class JobHandle
     /// <summary>Finds the job first, so that all attempts of the action name the same row.</summary>
     internal async Task<JobDescription> ActAsync(JobAction action, CancellationToken cancellationToken)
     {
-        var job = await DescribeAsync(cancellationToken).ConfigureAwait(false);
+        JobDescription job;
+        try
+        {
+            job = await DescribeAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (ActorsException fault) when (fault.InnerException is RecordFaultException { IsUnreadable: true })
+        {
+            // A job that cannot be read can still be cancelled.
+            return await ActAsync(Name, _storedId, action, cancellationToken).ConfigureAwait(false);
+        }
+
         return await ActAsync(job, action, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Acts on a job that was read or listed.</summary>
-    internal async Task<JobDescription> ActAsync(JobDescription job, JobAction action, CancellationToken cancellationToken)
-    {
-        var command = new ActOnJob { Name = job.Name, Id = job.StoredId, Action = action };
-        return (await _calls.WriteAsync(command, cancellationToken).ConfigureAwait(false)).Job!;
-    }
+    internal Task<JobDescription> ActAsync(JobDescription job, JobAction action, CancellationToken cancellationToken)
+        => ActAsync(job.Name, job.StoredId, action, cancellationToken);
 
     internal Observer<JobDescription> Observe(long? seenVersion)
         => _calls.Observers.Join(new ObservedJob(_calls, Name, _storedId), seenVersion);
+
+    private async Task<JobDescription> ActAsync(string name, string storedId, JobAction action, CancellationToken cancellationToken)
+    {
+        var command = new ActOnJob { Name = name, Id = storedId, Action = action };
+        return (await _calls.WriteAsync(command, cancellationToken).ConfigureAwait(false)).Job!;
+    }
 
     private IAsyncEnumerable<JobDescription> ObserveUntilAsync(CancellationToken stopping, CancellationToken cancellationToken)
         => Observer<JobDescription>.ReadAllAsync(() => Observe(seenVersion: null), stopping, cancellationToken).OfType<JobDescription>();

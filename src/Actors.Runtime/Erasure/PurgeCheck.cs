@@ -16,8 +16,8 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
     {
         if (PurgeRules.Validate(request) is not null || request.Target is not { } target || IsEntity(target)) return request;
 
-        // A row that cannot be decrypted cannot be described.
-        if (await FindRowAsync(target, cancellationToken) is { State.Length: 0 }) return request;
+        // A row that cannot be read cannot be described.
+        if (await FindRowAsync(target, cancellationToken) is { } row && !UnreadableRecords.CanRead(store, row)) return request;
 
         var find = new FindJob { Name = JobRules.NameOf(target.Kind), Id = target.Key };
         var reply = await grains.GetJobs().ExecuteAsync(find, cancellationToken);
@@ -92,13 +92,7 @@ internal sealed class PurgeCheck(StoreListings store, StoreAdministration admini
                 "The saga does not exist. Nothing was purged. If its retention has ended, purge by its tag, or the entities of its steps.");
         }
 
-        if (row.State.Length == 0)
-        {
-            return new Refusal(
-                ActorsErrorCode.StateUnreadable,
-                "The saga is encrypted with a key that this silo does not have. Nothing was purged. Add it to Actors:Storage:SecretKeys.");
-        }
-
+        if (!UnreadableRecords.CanRead(store, row)) return UnreadableRecords.ValidatePurge(row);
         if (WorkRows.IsJob(row)) return Validate(JobState.Type.Read(row));
         if (SagaState.Type.IsForeign(SagaState.Type.Read(row), Tenants.Current)) return Tenants.OtherTenant;
         if (SagaFacets.IsFinal(row.Status)) return null;

@@ -33,9 +33,9 @@ internal static class PurgedDeliveries
     {
         var slots = SlotRange.Split(SubscriptionRules.Lanes);
         List<string> names = [];
-        await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Subscription, cancellationToken))
+        var rows = RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription }, cancellationToken);
+        await foreach (var (row, state) in rows.WithStates(store, SubscriptionState.Type))
         {
-            var state = SubscriptionState.Type.Read(row);
             var hasBacklog = state.Lanes.SelectMany(lane => lane.Failed)
                 .Any(backlog => records.Contains(KeyOf(backlog)) || Quotes(backlog.Error, records));
             if (hasBacklog || erased.Any(last => IsBehind(state, last.Key.Key, last.Key.Database, last.Value)))

@@ -14,9 +14,9 @@ internal static class PurgedRuns
         StoreListings store, ImmutableArray<PurgeTarget> records, CancellationToken cancellationToken)
     {
         List<string> names = [];
-        await foreach (var row in RecordScans.Decryptable(store, GrainTypes.Schedule, cancellationToken))
+        var rows = RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Schedule }, cancellationToken);
+        await foreach (var (row, state) in rows.WithStates(store, ScheduleState.Type))
         {
-            var state = ScheduleState.Type.Read(row);
             if (state.Runs.Exists(run => Quotes(state, run, records))) names.Add(row.Key.Key);
         }
 

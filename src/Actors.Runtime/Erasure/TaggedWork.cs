@@ -38,10 +38,10 @@ internal sealed class TaggedWork(
         EmptiesUndecryptable = true,
     };
 
-    /// <summary>Leaves out a schedule whose encryption key is missing. Its grain cannot delete it, so it is counted at the end.</summary>
+    /// <summary>Leaves out a schedule that cannot be read. Its grain cannot clear it, so it is counted at the end.</summary>
     internal IAsyncEnumerable<PurgeTarget> ListSchedules(PurgeTarget? after, CancellationToken cancellationToken)
         => Scan(Schedules, after, cancellationToken)
-            .Where(row => row.State.Length > 0 && Reaches(ScheduleState.Type, row))
+            .Where(row => IsOwn(ScheduleState.Type, row))
             .Select(TargetOf);
 
     /// <summary>Leaves out tokens and keys, because purging a used token would let it be used again.</summary>
@@ -121,23 +121,28 @@ internal sealed class TaggedWork(
 
     private IAsyncEnumerable<(RecordKey Key, SagaState Saga)> ListUnfinished(CancellationToken cancellationToken)
         => RecordScans.ByKey(store, Sagas, SagaSearch.NamesOf(SagaSearch.Unfinished), after: null, cancellationToken)
-            .Where(row => WorkRows.IsSaga(row) && Reaches(SagaState.Type, row))
+            .Where(row => WorkRows.IsSaga(row) && IsOwn(SagaState.Type, row))
             .Select(row => (row.Key, SagaState.Type.Read(row)));
 
     private IAsyncEnumerable<StoredRecord> ListUnfinishedJobs(CancellationToken cancellationToken)
     {
         var statuses = JobFacets.NamesOf(JobFacets.Unfinished).AddRange(JobFacets.Unfinished.SelectMany(one => LegacyJobs.StatusesOf(one)));
         return RecordScans.ByKey(store, Sagas, [.. statuses.Distinct()], after: null, cancellationToken)
-            .Where(row => WorkRows.IsJob(row) && Reaches(JobState.Type, row));
+            .Where(row => WorkRows.IsJob(row) && IsOwn(JobState.Type, row));
     }
 
     private IAsyncEnumerable<StoredRecord> Scan(RecordQuery query, PurgeTarget? after, CancellationToken cancellationToken)
         => RecordScans.ByKey(store, query, [], after is null ? null : RecordKey.Create(after.Kind, after.Key), cancellationToken);
 
-    /// <summary>A row that cannot be decrypted may be the tenant's, so it counts.</summary>
+    /// <summary>Whether a row can be read, and is no other tenant's.</summary>
+    private bool IsOwn<TState>(RecordType<TState> type, StoredRecord row)
+        where TState : class
+        => store.ReadOrSkip(type, row) is { } state && !type.IsForeign(state, scope.Tenant);
+
+    /// <summary>A row that cannot be read may be the tenant's, so it counts.</summary>
     private bool Reaches<TState>(RecordType<TState> type, StoredRecord row)
         where TState : class
-        => scope.Tenant is null || row.State.Length == 0 || !type.IsForeign(type.Read(row), scope.Tenant);
+        => scope.Tenant is null || !type.IsForeign(store.ReadOrSkip(type, row), scope.Tenant);
 
     private bool ReachesWork(StoredRecord row) => WorkRows.IsJob(row) ? Reaches(JobState.Type, row) : Reaches(SagaState.Type, row);
 

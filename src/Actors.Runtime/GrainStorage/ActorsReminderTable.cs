@@ -89,7 +89,7 @@ internal sealed class ActorsReminderTable(StoreListings store, GrainRecords reco
     {
         var rows = RecordScans.Scan(RecordQuery.LimitMax, (last, limit) => store.AskAsync(
             one => one.PageAsync(query with { After = last?.Key ?? query.After, Limit = limit }, CancellationToken.None)));
-        return await rows.Select(Entry).ToListAsync().ConfigureAwait(false);
+        return await rows.ReadEach(store, Entry).ToListAsync().ConfigureAwait(false);
     }
 
     private Task<StoredRecord?> ReadAsync(RecordKey key) => store.AskAsync(_ => records.ReadAsync(key));

@@ -79,6 +79,7 @@ public static class ActorsSiloBuilderExtensions
 
     private static void AddOverview(this IServiceCollection services) => services
         .AddHostedService<SagaStatusMonitor>()
+        .AddGrainService<BadRecordService>()
         .AddSingleton<OverviewReader>()
         .AddTransient<ScheduleSurvey>()
         .AddHostedService<ProblemGauge>()

@@ -22,6 +22,7 @@ internal static class JobServices
         services.TryAddSingleton<JobCells>();
         services.TryAddSingleton<JobWatchers>();
         services.TryAddSingleton<JobJournal>();
+        services.TryAddSingleton<BadJobs>();
 
         services.TryAddSingleton<JobRunner>();
         services.TryAddSingleton<RunServices>();

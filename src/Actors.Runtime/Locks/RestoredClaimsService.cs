@@ -35,7 +35,8 @@ internal sealed class RestoredClaimsService(
     }
 
     private bool HasVoidClaim(StoredRecord row)
-        => LockState.Type.Read(row).Holders.Any(lease => lease.IsClaim && lease.Token <= records.EpochOf(row.Key));
+        => records.ReadOrSkip(LockState.Type, row) is { } state
+            && state.Holders.Any(lease => lease.IsClaim && lease.Token <= records.EpochOf(row.Key));
 
     private ValueTask WakeLockAsync(StoredRecord row, CancellationToken cancellationToken)
         => new(grains.GetRecordGrain<IRecordGrain>(GrainTypes.Lock, row.Key.Key).WakeAsync(cancellationToken));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Actors.Cluster;
 using Actors.Jobs;
 using Actors.Outboxes;
 using Actors.Records;
@@ -13,7 +14,12 @@ namespace Actors.Overview;
 /// </summary>
 [Reentrant, GrainType(GrainTypes.Overview)]
 internal sealed class OverviewGrain(
-    OverviewReader reader, ScheduleSurvey schedules, StoreAdministration store, IGrainFactory grains, TimeProvider time)
+    OverviewReader reader,
+    ScheduleSurvey schedules,
+    StoreAdministration store,
+    SiloCalls<IBadRecordService> silos,
+    IGrainFactory grains,
+    TimeProvider time)
     : Grain, IOverviewGrain
 {
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1);
@@ -51,6 +57,9 @@ internal sealed class OverviewGrain(
         var reading = await _overview.GetAsync(cancellationToken);
         var classes = await grains.GetGrain<IJobStatisticsGrain>(JobStatistics.GrainKey).ListAsync(cancellationToken);
         var pauses = await grains.GetGrain<IJobPauseIndexGrain>("0").ListAsync(cancellationToken);
+
+        // Last, because the readings above can have met bad records.
+        var bad = await silos.AskAsync(silo => silo.JudgeAsync(), cancellationToken);
         return
         [
             .. ClusterFindings.Of(reading.Overview),
@@ -58,6 +67,7 @@ internal sealed class OverviewGrain(
             .. JobFindings.Of(reading, classes, pauses),
             .. SubscriptionFindings.Of(reading),
             .. reading.Overview.ScheduleProblems.Select(ScheduleFindings.Of),
+            .. bad.Answers.SelectMany(findings => findings).DistinctBy(finding => finding.Cause),
         ];
     }
 }

@@ -36,9 +36,9 @@ internal sealed class OverviewReader(
     {
         var locks = CountLocksAsync();
         var contended = grains.GetGrain<ILockIndexGrain>("0").ListAsync(new ListLocks { State = LockFilter.Contended, Limit = ContendedMax }, CancellationToken.None);
-        var vacantRoles = Scan(GrainTypes.Role, LeaderServices.Free, ItemsMax).Select(Role).ToListAsync().AsTask();
+        var vacantRoles = Scan(GrainTypes.Role, LeaderServices.Free, ItemsMax).ReadEach(store, Role).ToListAsync().AsTask();
         var vacantGroups = Scan(GrainTypes.PartitionGroup, PartitionState.Idle, RecordQuery.LimitMax)
-            .Select(Group).ToListAsync().AsTask();
+            .ReadEach(store, Group).ToListAsync().AsTask();
         var measures = subscriptions.ReadAsync(CancellationToken.None);
         var roles = store.AskAsync(one => one.CountByStatusAsync(new RecordQuery { Kind = GrainTypes.Role }, CancellationToken.None));
         var stranded = FindStrandedAsync();
@@ -139,7 +139,7 @@ internal sealed class OverviewReader(
     {
         // Whether a lock is held is in no index. The silos know the locks that they have in memory, and one page of the store has the others of a small cluster.
         var stored = Scan(GrainTypes.Lock, status: null, RecordQuery.LimitMax)
-            .CountAsync(record => !LockState.Type.Read(record).Holders.IsEmpty).AsTask();
+            .CountAsync(record => store.ReadOrSkip(LockState.Type, record) is { Holders.IsDefaultOrEmpty: false }).AsTask();
         var counts = (await silos.AskAsync(silo => silo.CountAsync(), CancellationToken.None)).Answers;
         var held = await stored;
         return new LockCounts(Math.Max(held, counts.Sum(one => one.Held)), counts.Sum(one => one.Contended), counts.Sum(one => one.Waiting));

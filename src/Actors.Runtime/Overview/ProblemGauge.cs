@@ -32,6 +32,7 @@ internal sealed class ProblemGauge(IGrainFactory grains, TimeProvider time, ILog
         ("schedule-orphaned", ClusterPart.Schedules, [ScheduleOrphaned]),
         ("schedule-times", ClusterPart.Schedules, [ScheduleTimes]),
         ("outbox", ClusterPart.Outboxes, [OutboxSilent, OutboxFailed, OutboxUnreadable]),
+        ("bad-record", ClusterPart.Work, [FindingCode.BadRecord]),
     ];
 
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(1);

@@ -121,7 +121,7 @@ internal sealed class SagaGroups(StoreListings store, TimeProvider time)
     private IAsyncEnumerable<Sample> Scan(string kind, string status, int limit)
     {
         var query = new RecordQuery { Kind = kind, Status = status, Limit = Math.Min(limit, RecordQuery.LimitMax) };
-        return RecordScans.ByKey(store, query, CancellationToken.None).Take(limit).Select(Read);
+        return RecordScans.ByKey(store, query, CancellationToken.None).Take(limit).ReadEach(store, Read);
     }
 
     /// <summary>What a group takes from one of its sagas or jobs.</summary>

@@ -14,13 +14,13 @@ internal static class TimedProblems
     internal static async Task<ImmutableArray<TimerProblem>> FindTimersAsync(StoreListings store)
     {
         var query = new RecordQuery { Kind = EntityAttribute.KindPrefix, KindIsPrefix = true, Tag = TimerMachine.FailedTag };
-        return [.. await Scan(store, query).Select(TimerOf).OfType<TimerProblem>().ToListAsync()];
+        return [.. await Scan(store, query).ReadEach(store, TimerOf).ToListAsync()];
     }
 
     internal static async Task<ImmutableArray<ScheduleProblem>> FindSchedulesAsync(StoreListings store)
     {
         var query = new RecordQuery { Kind = GrainTypes.Schedule, Status = ScheduleState.Failing };
-        return [.. await Scan(store, query).Select(ScheduleOf).ToListAsync()];
+        return [.. await Scan(store, query).ReadEach(store, ScheduleOf).ToListAsync()];
     }
 
     private static IAsyncEnumerable<StoredRecord> Scan(StoreListings store, RecordQuery query)

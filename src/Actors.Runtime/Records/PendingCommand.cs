@@ -12,6 +12,9 @@ internal abstract class PendingCommand<TState>
 
     internal bool CommitsAlone { get; private protected set; }
 
+    /// <summary>Whether the store has refused a write that the command has shared with others. From then on it has its own.</summary>
+    internal bool IsSuspect { get; set; }
+
     /// <summary>Who sent the command. Commands of several callers can share a commit.</summary>
     internal CalledBy By { get; } = CalledBy.Current;
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Actors.Storage;
 
 namespace Actors.Records;
@@ -54,12 +55,12 @@ internal sealed class RecordCell<TState>(
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
         var asked = time.GetTimestamp();
-        var snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
+        var snapshot = await ReadRowAsync(cancellationToken);
 
         // The activation's clock starts at the snapshot's time, so after a freeze it would lag, and its due work with it. A slow database
         // alone, or a wrong wall clock alone, is no reason to read twice.
         var isOld = time.GetElapsedTime(asked) > SnapshotAgeMax && time.GetUtcNow() - snapshot.Now > SnapshotAgeMax;
-        if (isOld) snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
+        if (isOld) snapshot = await ReadRowAsync(cancellationToken);
         Start(snapshot, asked);
         LoadedUpdatedAt = snapshot.Record?.UpdatedAt;
         _readVersion = _commits.Committed.Version;
@@ -73,6 +74,9 @@ internal sealed class RecordCell<TState>(
     /// <param name="lag">By how much that may be behind.</param>
     public void AssumeAbsent(long floor, DateTimeOffset utc, TimeSpan lag)
         => _commits.Start(new RecordSnapshot(Record: null, floor, utc), time.GetTimestamp(), lag);
+
+    /// <summary>Begins with a row that the caller has read, instead of <see cref="LoadAsync"/>.</summary>
+    public void Assume(RecordSnapshot snapshot) => _commits.Start(snapshot, time.GetTimestamp(), lag: TimeSpan.Zero);
 
     /// <inheritdoc cref="RecordClock.Backdate"/>
     public void Backdate(long timestamp, TimeSpan max) => _commits.Clock.Backdate(timestamp, max);
@@ -185,6 +189,18 @@ internal sealed class RecordCell<TState>(
 
     /// <summary>Completes when no commit is in progress.</summary>
     public Task DrainAsync() => _commits.Running;
+
+    private async Task<RecordSnapshot> ReadRowAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
+        }
+        catch (RecordFaultException fault) when (fault.Cause is CryptographicException)
+        {
+            throw RecordFaults.Undecryptable(key, fault.Cause);
+        }
+    }
 
     /// <summary>The database has read its clock at some moment within the duration of the read.</summary>
     private void Start(RecordSnapshot snapshot, long asked)

@@ -180,7 +180,7 @@ internal sealed class RecordCommits<TState>(
     {
         var batch = _waiting;
         _waiting = [];
-        var alone = batch.FindIndex(static command => command.CommitsAlone);
+        var alone = batch.FindIndex(static command => command.CommitsAlone || command.IsSuspect);
         if (alone >= 0) (batch, _waiting) = (batch[..Math.Max(alone, 1)], batch[Math.Max(alone, 1)..]);
         if (Committed.Exists || batch[^1].After.Exists) return batch;
         var last = batch.FindLastIndex(command => command.After.Exists);
@@ -219,6 +219,10 @@ internal sealed class RecordCommits<TState>(
             GiveUp(batch, RecordFaults.Overloaded(key, exception.Message, exception));
             return true;
         }
+        catch (ArgumentException refusal)
+        {
+            return await DropRefusedAsync(batch, RecordFaults.Refused(key, refusal));
+        }
         catch (Exception exception)
         {
             // After any other exception the write may be durable. Commands behind it were never sent, so nothing of them was written.
@@ -247,6 +251,38 @@ internal sealed class RecordCommits<TState>(
         var fault = RecordFaults.Fenced(key, $"another activation has written ({result})");
         End(batch, fault, fault);
         return false;
+    }
+
+    /// <summary>
+    /// Finds the command for which the store refuses a write, fails it, and applies the others again. Returns false if the activation has
+    /// ended.
+    /// </summary>
+    private async Task<bool> DropRefusedAsync(List<PendingCommand<TState>> batch, RecordFaultException refusal)
+    {
+        SentVersion = Committed.Version;
+        if (batch is [var refused])
+        {
+            // An earlier attempt may have been carried out, so only a command without a receipt is refused.
+            try
+            {
+                var receipts = refused.RequestIds.Any() ? await FindReceiptsAsync(batch) : [];
+                if (receipts.TryGetValue(refused, out var receipt)) refused.CompleteFrom(receipt);
+                else refused.Fail(refusal);
+            }
+            catch (Exception exception)
+            {
+                refused.Fail(RecordFaults.Fenced(key, "its receipts could not be read", exception));
+            }
+        }
+        else
+        {
+            foreach (var command in batch) command.IsSuspect = true;
+            _waiting = [.. batch, .. _waiting];
+        }
+
+        if (HasEnded) End(RecordFaults.Fenced(key, "the activation has ended"));
+        else ApplyAgain(oneByOne: false);
+        return !HasEnded;
     }
 
     /// <summary>

@@ -25,6 +25,7 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
     private static readonly TimeSpan OutdatedWait = TimeSpan.FromSeconds(1);
 
     private RecordCell<TState>? _cell;
+    private RecordFaultException? _unreadable;
     private IGrainTimer? _retirement;
     private TaskCompletionSource? _moving;
     private int _observers;
@@ -33,8 +34,11 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
 
     public ActivationEnding Ending { get; } = new();
 
-    /// <exception cref="RecordFaultException">The record was not loaded, because the silo is short of memory.</exception>
-    protected RecordCell<TState> Cell => _cell ?? throw RecordFaults.NoMemory();
+    /// <exception cref="RecordFaultException">The record was not loaded: it cannot be read, or the silo is short of memory.</exception>
+    protected RecordCell<TState> Cell => _cell ?? throw _unreadable ?? RecordFaults.NoMemory();
+
+    /// <summary>Whether the grain is activated although its row cannot be read, for <see cref="DeleteAnyAsync"/>.</summary>
+    protected virtual bool DeletesUnreadable => false;
 
     protected bool IsLoaded => _cell is not null;
 
@@ -129,6 +133,16 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
                 return refuse(Tenants.OtherTenant);
             }
         }
+    }
+
+    /// <summary>Deletes the record. One that cannot be read has no known owner, so only a caller without a tenant can delete it.</summary>
+    /// <param name="deleteReadable">Deletes a record that was loaded, and returns whether it has existed.</param>
+    private protected async Task<bool> DeleteAnyAsync(Func<Task<bool>> deleteReadable)
+    {
+        if (_unreadable is null || Tenants.Current is not null) return await deleteReadable();
+
+        Leave();
+        return await ServiceProvider.GetRequiredService<StoreRecords>().DeleteUnreadableAsync(RecordType, Key);
     }
 
     /// <summary>Exempts the activation from collection for a time, also under memory pressure. Zero ends the exemption.</summary>
@@ -257,7 +271,15 @@ internal abstract partial class RecordGrain<TState>(RecordType<TState> type) : G
         var store = ServiceProvider.GetRequiredService<StoreRecords>();
         _mayBeOutdated = store.StandsBy;
         _cell = new RecordCell<TState>(Key, store, RecordType, Time, End, () => LogBlocked(Logger, Key));
-        await _cell.LoadAsync(cancellationToken);
+        try
+        {
+            await _cell.LoadAsync(cancellationToken);
+        }
+        catch (RecordFaultException fault) when (fault.IsUnreadable && DeletesUnreadable)
+        {
+            (_cell, _unreadable) = (null, fault);
+            RetireAfter(RefusedLinger);
+        }
     }
 
     /// <summary>A node that stands by hears of no commit of the other one. A read that begins after that one's end is the last.</summary>

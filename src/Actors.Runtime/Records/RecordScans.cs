@@ -4,21 +4,18 @@ using Actors.Storage;
 namespace Actors.Records;
 
 /// <summary>Reads all records of a query, with one page of at most <see cref="RecordPage.BytesMax"/> in memory at a time.</summary>
+/// <remarks>A row that cannot be decrypted has an empty state. Read the rows with <see cref="BadRows"/>.</remarks>
 internal static class RecordScans
 {
     /// <summary>The limit of the query is the size of the first read.</summary>
     internal static IAsyncEnumerable<StoredRecord> ByKey(StoreListings store, RecordQuery query, CancellationToken cancellationToken)
         => ByKey(store, query, [], after: null, cancellationToken);
 
-    /// <summary>Reads the records of a kind, except those whose encryption key is missing.</summary>
-    internal static IAsyncEnumerable<StoredRecord> Decryptable(StoreListings store, string kind, CancellationToken cancellationToken)
-        => ByKey(store, new RecordQuery { Kind = kind, EmptiesUndecryptable = true }, cancellationToken).Where(row => row.State.Length > 0);
-
     /// <summary>Reads the records that have one of these statuses; all if there are none.</summary>
     internal static IAsyncEnumerable<StoredRecord> ByKey(
         StoreListings store, RecordQuery query, ImmutableArray<string> statuses, RecordKey? after, CancellationToken cancellationToken)
     {
-        var bounded = query with { BytesMax = RecordPage.BytesMax };
+        var bounded = query with { BytesMax = RecordPage.BytesMax, EmptiesUndecryptable = true };
         return Scan(query.Limit, (last, limit) => ReadAsync(bounded with { After = last?.Key ?? after, Limit = limit }));
 
         // Each status is a range of an index. A query for several at once would have to sort all of their records for every page.

@@ -50,12 +50,24 @@ internal sealed record RecordType<TState>
     internal Func<string, RecordEvent, Task>? DeclareEvent { get; init; }
 
     /// <summary>Reads a row that any release has written. A reader that never writes it back can leave out the database's clock.</summary>
+    /// <exception cref="RecordFaultException">The row cannot be read.</exception>
     internal TState Read(StoredRecord row, DateTimeOffset? now = null)
     {
-        if (ReadEarlier(row) is { } earlier) return earlier;
+        try
+        {
+            if (ReadEarlier(row) is { } earlier) return earlier;
 
-        var json = UpgradeJson(RowFormats.Unwrap(row, LatestFormat));
-        return Upgrade(StateJson.Read<TState>(json), row, now ?? row.UpdatedAt);
+            var json = UpgradeJson(RowFormats.Unwrap(row, LatestFormat));
+            return Upgrade(StateJson.Read<TState>(json), row, now ?? row.UpdatedAt);
+        }
+        catch (RecordFaultException unknownFormat)
+        {
+            throw RecordFaults.Unreadable(unknownFormat.Message, exception: null);
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            throw row.State.Length == 0 ? RecordFaults.Undecryptable(row.Key) : RecordFaults.Damaged(row.Key, exception);
+        }
     }
 
     /// <summary>Returns the text of a row, in the lowest format that keeps all of the state.</summary>

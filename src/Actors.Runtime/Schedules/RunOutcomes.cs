@@ -34,11 +34,10 @@ internal sealed class RunOutcomes(StoreRecords store, ScheduleOrphans orphans)
     internal async Task<List<ScheduleDescription>> DescribeAsync(IEnumerable<StoredRecord> rows, CancellationToken cancellationToken)
     {
         List<ScheduleDescription> schedules = [];
-        foreach (var chunk in rows.Chunk(ConcurrentMax))
+        await foreach (var chunk in rows.ToAsyncEnumerable().WithStates(store, ScheduleState.Type).Chunk(ConcurrentMax))
         {
-            var states = Array.ConvertAll(chunk, row => ScheduleState.Type.Read(row));
-            var healths = await Task.WhenAll(states.Select(state => JudgeAsync(state, cancellationToken)));
-            foreach (var (row, state, health) in chunk.Zip(states, healths))
+            var healths = await Task.WhenAll(chunk.Select(schedule => JudgeAsync(schedule.State, cancellationToken)));
+            foreach (var ((row, state), health) in chunk.Zip(healths))
             {
                 schedules.Add(await orphans.DescribeAsync(row.Key.Key, state, cancellationToken) with { Health = health });
             }
@@ -97,9 +96,13 @@ internal sealed class RunOutcomes(StoreRecords store, ScheduleOrphans orphans)
     private async Task<Outcome> ReadAsync(ScheduleRun run, CancellationToken cancellationToken)
     {
         var key = RecordKey.Create(SagaKeys.Kind(run.Saga!), run.Id);
-        var snapshot = await store.AskAsync(one => one.ReadAsync(key, cancellationToken));
+        var snapshot = await store.ReadAnyAsync(key, cancellationToken);
         if (snapshot.Record is not { } row) return new Outcome(run.Id, Status: null, Verdict.Settled);
+        return store.ReadOrSkip(row, stored => OutcomeOf(run, stored)) ?? new Outcome(run.Id, Status: null, Verdict.Unknown);
+    }
 
+    private static Outcome OutcomeOf(ScheduleRun run, StoredRecord row)
+    {
         if (WorkRows.IsJob(row))
         {
             var status = JobState.Type.Read(row).Status;

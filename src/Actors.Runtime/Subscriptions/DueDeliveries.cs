@@ -12,6 +12,8 @@ internal sealed class DueDeliveries(StoreListings store, IGrainFactory grains, T
         List<DueGroup> found = [];
         await foreach (var record in RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription }, cancellationToken))
         {
+            if (store.ReadOrSkip(SubscriptionState.Type, record) is null) continue;
+
             var grain = grains.GetRecordGrain<ISubscriptionGrain>(GrainTypes.Subscription, record.Key.Key);
             var described = await grain.DescribeAsync(cancellationToken);
             if (described is not { Status: SubscriptionStatus.Active, Lag: { Events: > 0 } lag }) continue;

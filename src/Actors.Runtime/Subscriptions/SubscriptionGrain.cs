@@ -16,6 +16,8 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
 {
     private static readonly TimeSpan ActionRetention = TimeSpan.FromDays(1);
 
+    protected override bool DeletesUnreadable => true;
+
     public async Task<SubscriptionReply> OpenAsync(OpenSubscription command, CancellationToken cancellationToken)
     {
         if (SubscriptionRules.Validate(command) is { } invalid) return new SubscriptionReply.Refused(invalid);
@@ -50,7 +52,17 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
 
     public async Task<SubscriptionReply> SyncAsync(SyncLane command, CancellationToken cancellationToken)
     {
-        var reply = await Cell.ExecuteAsync((image, now) => SubscriptionMachine.Sync(image, command, now));
+        SubscriptionReply reply;
+        try
+        {
+            reply = await Cell.ExecuteAsync((image, now) => SubscriptionMachine.Sync(image, command, now));
+        }
+        catch (RecordFaultException fault) when (fault.IsRefused)
+        {
+            // The lane would repeat its report, and save no progress of any key.
+            var brief = command with { Failed = [.. command.Failed.Select(WithoutText)] };
+            reply = await Cell.ExecuteAsync((image, now) => SubscriptionMachine.Sync(image, brief, now));
+        }
 
         // Another activation may have changed the configuration.
         if (command.Confirms) await Cell.ConfirmAsync();
@@ -75,7 +87,8 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
         }
     }
 
-    public Task<bool> DeleteAsync(CancellationToken cancellationToken) => Cell.ExecuteAsync((image, _) => SubscriptionMachine.Delete(image));
+    public Task<bool> DeleteAsync(CancellationToken cancellationToken)
+        => DeleteAnyAsync(() => Cell.ExecuteAsync((image, _) => SubscriptionMachine.Delete(image)));
 
     public async Task<SubscriptionDescription?> DescribeAsync(CancellationToken cancellationToken)
     {
@@ -108,6 +121,9 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
     public Task<bool> RecordLoopAsync(CancellationToken cancellationToken) => Cell.ExecuteAsync(SubscriberLoops.Record);
 
     public override Task WakeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static FailedEvent WithoutText(FailedEvent backlog)
+        => backlog.HasFailed ? backlog with { Error = RecordFaults.TextNotStored } : backlog;
 
     private SubscriptionDescription Describe(SubscriptionState state) => destinations.Describe(Key.Key, state);
 

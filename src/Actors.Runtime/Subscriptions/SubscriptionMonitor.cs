@@ -44,14 +44,17 @@ internal sealed partial class SubscriptionMonitor(
     {
         var needed = TimeSpan.Zero;
         var expiring = Time.GetUtcNow() - PassAge;
-        foreach (var (name, state) in await ListAsync(cancellationToken).ConfigureAwait(false))
+        var everything = Time.GetUtcNow() - DateTimeOffset.UnixEpoch;
+        foreach (var row in await Scan(cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false))
         {
+            // Nothing says which events a subscription needs that cannot be read.
+            if (store.ReadOrSkip(SubscriptionState.Type, row) is not { } state) return everything;
             if (await _lag.NeedsSinceAsync(state, cancellationToken).ConfigureAwait(false) is not { } since) continue;
 
             // If the subscription has changed meanwhile, all events stay until the next round.
-            if (since < expiring && !await _unselected.PassAsync(name, state, expiring, cancellationToken).ConfigureAwait(false))
+            if (since < expiring && !await _unselected.PassAsync(row.Key.Key, state, expiring, cancellationToken).ConfigureAwait(false))
             {
-                return Time.GetUtcNow() - DateTimeOffset.UnixEpoch;
+                return everything;
             }
 
             var age = Time.GetUtcNow() - since + Margin;
@@ -133,11 +136,12 @@ internal sealed partial class SubscriptionMonitor(
 
     private async Task<IEnumerable<(string Name, SubscriptionState State)>> ListAsync(CancellationToken cancellationToken)
     {
-        var records = RecordScans.ByKey(
-            store, new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax }, cancellationToken);
-        var found = records.Select(record => (record.Key.Key, SubscriptionState.Type.Read(record)));
+        var found = Scan(cancellationToken).WithStates(store, SubscriptionState.Type).Select(read => (read.Row.Key.Key, read.State));
         return await found.ToListAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    private IAsyncEnumerable<StoredRecord> Scan(CancellationToken cancellationToken)
+        => RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.Subscription, Limit = RecordQuery.LimitMax }, cancellationToken);
 
     [LoggerMessage(
         Level = LogLevel.Warning, Message = "Could not determine how far the subscription '{Subscription}' is behind. Retrying.")]

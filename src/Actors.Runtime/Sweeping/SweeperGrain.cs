@@ -89,8 +89,7 @@ internal sealed partial class SweeperGrain(
             // The scan itself can be what has shown this silo the pause.
             if (_isDisposed || store.IsPaused) return;
 
-            if (grainless.Includes(record)) await grainless.WakeAsync(key, _ending);
-            else await GrainFactory.GetRecordGrain<IRecordGrain>(key.Kind, key.Key).WakeAsync(_ending);
+            await WakeOrPostponeAsync(record);
         }
         catch (Exception) when (_ending.IsCancellationRequested)
         {
@@ -108,6 +107,22 @@ internal sealed partial class SweeperGrain(
         {
             _places.Release();
             _waking.Remove(key);
+        }
+    }
+
+    /// <summary>A bad record would stay due, and enough of them would fill every scan.</summary>
+    private async Task WakeOrPostponeAsync(DueRecord record)
+    {
+        var key = record.Key;
+        try
+        {
+            if (grainless.Includes(record)) await grainless.WakeAsync(key, _ending);
+            else await GrainFactory.GetRecordGrain<IRecordGrain>(key.Kind, key.Key).WakeAsync(_ending);
+        }
+        catch (RecordFaultException fault) when (fault.IsPermanent)
+        {
+            SweepInstruments.Failed();
+            await store.BadRecords.PostponeAsync(key, fault.Message, fault.Cause);
         }
     }
 

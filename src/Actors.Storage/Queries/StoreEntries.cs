@@ -14,7 +14,7 @@ internal sealed class StoreEntries(IReadOnlyList<IndexedDatabase> databases, Slo
         cancellation);
 }
 
-/// <summary>One database of a store, for queries and for the building of indexes. It returns decrypted rows.</summary>
+/// <summary>One database of a store, for queries and for the building of indexes. A row that it cannot decrypt has no state.</summary>
 internal sealed class IndexedDatabase(IRecordDatabase database, IStoreDriver driver, QueryRoom room, SecretCipher cipher)
 {
     internal IEntryIndex Entries => driver.Entries;
@@ -31,5 +31,5 @@ internal sealed class IndexedDatabase(IRecordDatabase database, IStoreDriver dri
         return Decrypt(RecordPage.Take(rows, query));
     }
 
-    private RecordPage Decrypt(RecordPage page) => page with { Records = [.. page.Records.Select(cipher.Decrypt)] };
+    private RecordPage Decrypt(RecordPage page) => page with { Records = [.. page.Records.Select(cipher.DecryptOrEmpty)] };
 }

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Diagnostics;
 using Actors.Attempts;
 using Actors.Hosting;
 using Actors.Jobs;
@@ -87,30 +87,26 @@ internal sealed partial class JobConversionGrain(
         return page.HasMore ? query with { After = page.Records[^1].Key } : null;
     }
 
-    /// <summary>A row that cannot be read must not stop the others. The pass at the next start tries it again.</summary>
+    /// <summary>A row that cannot be read or written must not stop the others. The pass at the next start tries it again.</summary>
     private async Task ConvertOneAsync(StoredRecord row)
     {
-        if (row.State.Length == 0)
-        {
-            LogSkipped(row.Key, "Its encryption key is missing. Add it to Actors:Storage:SecretKeys.");
-            return;
-        }
-
+        if (store.ReadOrSkip(JobState.Type, row) is null) return;
         try
         {
             await jobs.RewriteAsync(row.Key);
         }
-        catch (JsonException exception)
+        catch (RecordFaultException fault) when (fault.IsPermanent || fault.Cause is UnreachableException)
         {
-            LogSkipped(row.Key, exception.Message);
+            store.Note(row, fault);
+        }
+        catch (Exception exception) when (exception is not (RecordFaultException or OutOfMemoryException))
+        {
+            store.Note(row, RecordFaults.Damaged(row.Key, exception));
         }
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The conversion of the jobs of an earlier release was interrupted. Retrying.")]
     private partial void LogInterrupted(Exception exception);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The job '{Key}' of an earlier release cannot be read, and does not run. {Cause}")]
-    private partial void LogSkipped(RecordKey key, string cause);
 }
 
 /// <summary>Keeps the conversion going while rows are left. Every silo does that, so it goes on after the loss of one.</summary>

@@ -39,7 +39,7 @@ internal static class StoredStarts
         for (var reads = 0; reads < readsMax; reads++)
         {
             var found = await store.AskAsync(_ => index.ListAsync(query, cancellationToken));
-            StoredRecord[] sagas = [.. found.Records.Select(WithStart)];
+            StoredRecord[] sagas = [.. found.Records.Select(row => store.ReadOrSkip(row, WithStart)).OfType<StoredRecord>()];
             if (sagas.Length > 0) await store.AskAsync(_ => index.SetAsync(sagas, cancellationToken));
             if (!found.HasMore && query.After is null) return sagas;
             query = found.HasMore ? all.Continue(found.Records[^1].Position) : all;

@@ -38,6 +38,9 @@ internal sealed partial class EntryWriter(StoreRecords store, ILogger logger)
 
     private async Task<bool> TryWriteAsync(StoredRecord row, ImmutableArray<string> tags)
     {
+        // Its encryption key is missing, so the write would lose the state.
+        if (row.State.Length == 0) return false;
+
         var write = new RecordWrite
         {
             Key = row.Key,

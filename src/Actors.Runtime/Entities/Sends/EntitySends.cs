@@ -116,7 +116,7 @@ internal sealed partial class EntitySends(
         {
             return await cell.ExecuteAsync((image, now) => SendMachine.Record(image, name, refusal, now));
         }
-        catch (RecordTooLargeException) when (refusal is not null)
+        catch (Exception exception) when (refusal is not null && RecordFaults.IsUnstorable(exception))
         {
             // Without a message, the failure fits into the room that the record keeps for it.
             var brief = refusal with { Detail = "" };

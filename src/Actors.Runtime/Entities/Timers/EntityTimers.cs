@@ -38,7 +38,7 @@ internal sealed partial class EntityTimers(
                 ? TimerMachine.Fire(image, type, key.Key, name, now, targets, trace)
                 : TimerMachine.Fail(image, name, registry.RefuseUnknown(TypeName), now));
         }
-        catch (Exception exception) when (exception is not RecordFaultException)
+        catch (Exception exception) when (exception is not RecordFaultException { IsRefused: false })
         {
             // The handler's result, or the message of its failure, cannot be stored.
             outcome = await cell.ExecuteAsync((image, now) => TimerMachine.Fail(image, name, exception, now));

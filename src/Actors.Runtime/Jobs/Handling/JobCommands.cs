@@ -9,7 +9,7 @@ namespace Actors.Jobs;
 
 /// <summary>Executes the commands that have reached this silo. Its methods can be called on any thread.</summary>
 internal sealed class JobCommands(
-    JobLoop loop, JobCells cells, JobRunner runner, JobIntake intake, JobReader reader, JobOwners owners, JobPauses pauses)
+    JobLoop loop, JobCells cells, JobRunner runner, JobIntake intake, JobReader reader, JobOwners owners, JobPauses pauses, BadJobs bad)
 {
     private static readonly Refusal NoSuchHold = new(ActorsErrorCode.NotFound, "The job has given up this request for the lock.");
 
@@ -65,6 +65,19 @@ internal sealed class JobCommands(
     private async Task<JobReply> ActAsync(JobCell cell, JobAction action)
     {
         if (action.Validate() is { } invalid) return JobReply.Refuse(invalid);
+        try
+        {
+            return await ActOnRowAsync(cell, action);
+        }
+        catch (RecordFaultException fault) when (fault.IsPermanent && action.Verb == JobVerb.Cancel)
+        {
+            if (await bad.CancelAsync(cell, action, CalledBy.Current.Name, fault) is not { } result) throw;
+            return await reader.ReplyAsync(cell, result);
+        }
+    }
+
+    private async Task<JobReply> ActOnRowAsync(JobCell cell, JobAction action)
+    {
         if ((await cell.AnswerAsync(JobDecisions.Keep)).Job is not { } job) return JobReply.Refuse(JobReader.RefuseMissing(cell));
 
         var by = CalledBy.Current.Name;

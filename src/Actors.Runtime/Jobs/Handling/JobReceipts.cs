@@ -23,7 +23,7 @@ internal static class JobReceipts
         var id = RequestIdentity.HashOf($"{job.StartedAt.UtcTicks}/{action.RequestId}", body: null);
 
         // Only a job without an owner gets the actions of several tenants.
-        var tenant = job.Context.Tenant is null ? Tenants.Current : null;
+        var tenant = job.Context.Tenant is null ? ActorsContext.Current.Tenant : null;
         return new RequestIdentity<JobResult>(
             Ownership.ScopeRequestId(id.ToString("N"), tenant),
             RequestIdentity.HashOf(WireNames.Of(action.Verb), action.Input, omitsNulls: true),

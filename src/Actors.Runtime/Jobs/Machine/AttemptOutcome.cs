@@ -1,3 +1,6 @@
+using Actors.Records;
+using Actors.Sagas;
+
 namespace Actors.Jobs;
 
 /// <summary>How a silo's turn with a job has ended. The cases are closed.</summary>
@@ -9,6 +12,15 @@ internal abstract record AttemptOutcome
 
     /// <summary>Whether the job's method may have had effects.</summary>
     internal bool HasBegun => this is not (HeldBack or InLine or NeedsBuild);
+
+    /// <summary>Returns the same outcome without what the application's code has said, so that it can always be stored.</summary>
+    internal AttemptOutcome WithoutTexts() => this switch
+    {
+        Failed failed => new Failed(new JobError(SagaErrorCodes.CallFailed, RecordFaults.TextNotStored), Exception: null, failed.IsFinal),
+        NeedsBuild missing => new NeedsBuild(JobErrors.NeedsBuild(missing.Error.Code, RecordFaults.TextNotStored)),
+        HeldBack heldBack => heldBack with { Reason = RecordFaults.TextNotStored },
+        _ => this,
+    };
 
     /// <summary>The method has done its work.</summary>
     internal sealed record Returned : AttemptOutcome

@@ -35,6 +35,9 @@ internal readonly record struct JobImage(RecordImage<JobState> Record, Moment No
         return hasRun ? ClaimFate.Running : ClaimFate.Dropped;
     }
 
+    /// <summary>Returns when a job that has ended is deleted. Its class decides that, as long as a silo has it.</summary>
+    public DateTimeOffset ExpiryOf(JobState job) => job.ChangedAt + (Settings?.Retention ?? job.Retention ?? JobRules.Retention);
+
     /// <summary>Returns the job with the version of this decision.</summary>
     public JobState NewVersion(JobState job) => job with { Version = Record.VersionAfter(), UpdatedAt = Now.Utc };
 }
@@ -82,7 +85,7 @@ internal static class JobDecisions
     /// <summary>How often a sweeper asks whether a job in the queue may keep its lock. No silo pulls it during a pause.</summary>
     private static readonly TimeSpan HoldCheck = TimeSpan.FromSeconds(10);
 
-    /// <summary>When a sweeper comes back to a job whose lock may have lost its notice, or whose retention no silo knows.</summary>
+    /// <summary>When a sweeper comes back to a job whose lock may have lost its notice, or whose retention another silo may know.</summary>
     private static readonly TimeSpan Seldom = TimeSpan.FromDays(1);
 
     public static JobDecision Keep(JobImage at) => Decide.Keep<JobState, JobResult>(new JobResult(at.Job));
@@ -112,6 +115,7 @@ internal static class JobDecisions
     public static JobState Stopped(JobImage at, JobState job, JobStatus outcome, JobError? error) => job.WithoutHold() with
     {
         Outcome = outcome,
+        Retention = outcome == JobStatus.Failed || at.Settings?.Retention == JobRules.Retention ? null : at.Settings?.Retention,
         Error = error,
         Claim = null,
         NextAttemptAt = null,
@@ -150,7 +154,7 @@ internal static class JobDecisions
         if (job.Releases is not null) return DueChange.In(ReleaseRetry);
         if (job.IsInLine) return DueChange.In(Seldom);
         if (job.Hold is not null) return DueChange.In(job.PlaceAt > now ? job.PlaceAt - now + HoldCheck : HoldCheck);
-        if (job.IsFinal) return DueChange.In(at.Settings is { } settings ? job.ChangedAt + settings.Retention - now : Seldom);
+        if (job.IsFinal) return DueChange.In(at.Settings is null && job.Retention is null ? Seldom : at.ExpiryOf(job) - now);
         if (job is { Outcome: JobStatus.Failed, Key.Next: { } next }) return DueChange.In(next.DueAt - now);
         return DueChange.Never;
     }

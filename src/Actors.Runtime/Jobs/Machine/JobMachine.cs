@@ -111,8 +111,7 @@ internal static class JobMachine
         if (at.Job is not { } job) return Keep(at);
         if (job.Claim is not null) return fate == ClaimFate.Running ? Renew(at, job) : Rescue(at, job, fate);
 
-        var isExpired = job is { IsFinal: true, Releases: null } && job.ChangedAt + at.Settings?.Retention <= at.Now.Utc;
-        if (isExpired) return Decide.Remove<JobState, JobResult>(new JobResult(Job: null) { HasWritten = true, Before = job });
+        if (job is { IsFinal: true, Releases: null }) return Expire(at, job);
 
         // A job that is due in the line of its lock asks that lock again.
         return Write(at, mayBePulled ? job with { IsInLine = false } : job.WithoutHold());
@@ -140,6 +139,7 @@ internal static class JobMachine
             Tags = [ClearingMachine.PurgedTag],
             StartedAt = job.StartedAt,
             Outcome = job.Outcome,
+            Retention = job.Retention,
             IsPurged = true,
             Version = version,
             UpdatedAt = job.UpdatedAt,
@@ -166,6 +166,14 @@ internal static class JobMachine
         var since = job.FirstAttemptAt;
         if (since is null && at.Record.IsVoid(job.Revision)) since = job.PlaceAt;
         return at.Now.Utc - since > JobRules.AttemptsSpan;
+    }
+
+    /// <summary>A sweeper's call reaches a silo with the job's class if there is one, so no other silo knows more.</summary>
+    private static JobDecision Expire(JobImage at, JobState job)
+    {
+        var left = at.ExpiryOf(job) - at.Now.Utc;
+        if (left > TimeSpan.Zero) return Write(at, job) with { Due = DueChange.In(left) };
+        return Decide.Remove<JobState, JobResult>(new JobResult(Job: null) { HasWritten = true, Before = job });
     }
 
     private static JobDecision Renew(JobImage at, JobState job) => Write(at, job) with { Due = DueChange.In(at.Policy.Lease) };

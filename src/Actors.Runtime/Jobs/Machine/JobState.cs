@@ -92,6 +92,9 @@ internal sealed record JobState
     /// <summary>Succeeded, failed or cancelled; null while the job continues by itself.</summary>
     public JobStatus? Outcome { get; init; }
 
+    /// <summary>The retention that the job's class had when the job ended. Null if that was the default, or is unknown.</summary>
+    public TimeSpan? Retention { get; init; }
+
     /// <summary>How many attempts have failed since the job was enqueued or retried.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Attempts { get; init; }

@@ -10,6 +10,8 @@ namespace Actors.Jobs;
 internal sealed class JobPauseGrain(JobClasses classes, JobSilos silos, StoreListings store)
     : RecordGrain<JobPauseState>(JobPauseState.Type), IJobPauseGrain
 {
+    protected override bool DeletesUnreadable => true;
+
     public async Task<Refusal?> PauseAsync(string? reason, CancellationToken cancellationToken)
     {
         var by = CalledBy.Current.Name;
@@ -22,7 +24,7 @@ internal sealed class JobPauseGrain(JobClasses classes, JobSilos silos, StoreLis
     public async Task<Refusal?> ResumeAsync(string? reason, CancellationToken cancellationToken)
     {
         // The pause of a class that has been removed can still be ended.
-        var wasPaused = await ChangeAsync((image, _) => JobPauseMachine.Resume(image, reason));
+        var wasPaused = await DeleteAnyAsync(() => ChangeAsync((image, _) => JobPauseMachine.Resume(image, reason)));
         return wasPaused ? null : await RefuseUnknownAsync(cancellationToken);
     }
 

@@ -17,7 +17,7 @@ internal sealed class JobPauseIndexGrain(StoreListings store) : WorkerGrain, IJo
     internal static ValueTask<List<JobPause>> ReadAllAsync(StoreListings store, CancellationToken cancellationToken)
     {
         var rows = RecordScans.ByKey(store, new RecordQuery { Kind = GrainTypes.JobClass }, cancellationToken);
-        return rows.Select(Describe).ToListAsync(cancellationToken);
+        return rows.ReadEach(store, Describe).ToListAsync(cancellationToken);
     }
 
     private static JobPause Describe(StoredRecord row)

@@ -52,6 +52,8 @@ internal sealed partial class JobJournal(JobRates rates, ILogger<JobJournal> log
 
     internal void NoteLost(JobCell cell, Exception fault) => LogNoteLost(fault, cell.Name, cell.Id);
 
+    internal void TextsNotStored(JobCell cell, Exception exception) => LogTextsNotStored(exception, cell.Name, cell.Id);
+
     internal void Broken(JobCell cell, Exception exception) => LogBroken(exception, cell.Name, cell.Id);
 
     internal void Breach(JobCell cell, Exception cause) => LogBreach(cause, cell.Key);
@@ -123,6 +125,9 @@ internal sealed partial class JobJournal(JobRates rates, ILogger<JobJournal> log
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Job '{Job}/{JobId}' goes on, but its progress or overrun was not stored.")]
     private partial void LogNoteLost(Exception exception, string job, string jobId);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Job '{Job}/{JobId}': its outcome is stored without its error's text and progress.")]
+    private partial void LogTextsNotStored(Exception exception, string job, string jobId);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Job '{Job}/{JobId}' has met an unexpected error. A silo will try it again.")]
     private partial void LogBroken(Exception exception, string job, string jobId);

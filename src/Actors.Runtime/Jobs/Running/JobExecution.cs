@@ -47,7 +47,7 @@ internal sealed class JobExecution(RunServices silo, JobCell cell, JobState job,
     internal async Task<AttemptOutcome> RunAsync(AttemptDrain drain)
     {
         var started = silo.Time.GetTimestamp();
-        _method = Task.Run(CallAsync);
+        _method = Task.Run(CallOrFailAsync);
 
         // A debugger's breakpoint would end every attempt.
         var timeout = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : Class.Settings.Timeout;
@@ -67,6 +67,20 @@ internal sealed class JobExecution(RunServices silo, JobCell cell, JobState job,
     {
         _isInterrupted = true;
         Cancel();
+    }
+
+    /// <summary>Even an exception's message can throw. Without an outcome, the job would be repeated without using an attempt.</summary>
+    private async Task<AttemptOutcome> CallOrFailAsync()
+    {
+        try
+        {
+            return await CallAsync().ConfigureAwait(false);
+        }
+        catch (Exception unexpected)
+        {
+            var detail = $"The attempt has failed, and describing its error has thrown a {unexpected.GetType().Name}.";
+            return new AttemptOutcome.Failed(new JobError(SagaErrorCodes.CallFailed, detail), unexpected);
+        }
     }
 
     private async Task<AttemptOutcome> CallAsync()
@@ -160,7 +174,7 @@ internal sealed class JobExecution(RunServices silo, JobCell cell, JobState job,
     /// <summary>An operator sees the cause of an exception too, which often says more.</summary>
     private static AttemptOutcome.Failed Fail(string code, string detail, Exception? thrown, bool isFinal = false)
     {
-        if (thrown?.GetBaseException() is { } cause && !detail.Contains(cause.Message, StringComparison.Ordinal))
+        if (thrown?.GetBaseException() is { Message: not null } cause && !detail.Contains(cause.Message, StringComparison.Ordinal))
         {
             detail = $"{MethodErrors.Cut(detail)} ---> {MethodErrors.DetailOf(cause)}";
         }
@@ -236,7 +250,10 @@ internal sealed class JobExecution(RunServices silo, JobCell cell, JobState job,
         if (isDue && Interlocked.Exchange(ref _isWritingProgress, 1) == 0) _ = silo.Loop.Start(WriteProgressAsync);
     }
 
-    /// <summary>A note that is lost does not end the attempt. But if the row no longer has the claim, the method must stop.</summary>
+    /// <summary>
+    /// Returns false if the note should be written again. One that is lost does not end the attempt. But if the row no longer has the
+    /// claim, the method must stop.
+    /// </summary>
     private async Task<bool> TryWriteAsync(Func<JobImage, JobDecision> decide)
     {
         if (silo.Shutdown.GivenUp.IsCancellationRequested) return true;
@@ -249,7 +266,7 @@ internal sealed class JobExecution(RunServices silo, JobCell cell, JobState job,
         catch (RecordFaultException fault)
         {
             silo.Journal.NoteLost(cell, fault);
-            return false;
+            return fault.IsPermanent;
         }
     }
 }

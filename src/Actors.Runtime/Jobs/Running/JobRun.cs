@@ -40,6 +40,7 @@ internal sealed class JobRun
     private Task? _claiming;
     private bool _isNotified;
     private bool _rests;
+    private bool _isPassedOver;
 
     /// <param name="silo">The silo's services.</param>
     /// <param name="cell">The job. The run disposes it.</param>
@@ -116,6 +117,7 @@ internal sealed class JobRun
         }
         catch (Exception exception)
         {
+            FreeSlot();
             _silo.Journal.Broken(_cell, exception);
             _rests = true;
         }
@@ -133,7 +135,7 @@ internal sealed class JobRun
         {
             try
             {
-                return await ClaimAsync();
+                return await ClaimOrPassOverAsync();
             }
             catch (RecordFaultException fault)
             {
@@ -144,6 +146,28 @@ internal sealed class JobRun
                 return null;
             }
         }
+    }
+
+    private async Task<JobState?> ClaimOrPassOverAsync()
+    {
+        RecordFaultException permanent;
+        try
+        {
+            return await ClaimAsync();
+        }
+        catch (RecordFaultException fault) when (fault.IsPermanent || fault.Cause is UnreachableException)
+        {
+            permanent = fault;
+        }
+        catch (Exception exception) when (exception is not (RecordFaultException or OutOfMemoryException))
+        {
+            permanent = RecordFaults.Damaged(_cell.Key, exception);
+        }
+
+        FreeSlot();
+        await _silo.BadJobs.PassOverAsync(_cell, Lock, permanent);
+        _isPassedOver = true;
+        return null;
     }
 
     private async Task<JobState?> ClaimAsync()
@@ -255,10 +279,24 @@ internal sealed class JobRun
         return outcome;
     }
 
-    /// <summary>Repeats the write, and never the method, until the store accepts it. Returns null if the process ends first.</summary>
+    /// <summary>Stores an outcome, without its texts if those cannot be stored. Returns null if the process ends first.</summary>
     private async Task<JobResult?> StoreAsync(JobClaim claim, AttemptOutcome outcome)
     {
-        var (progress, jitter) = (_execution?.Progress, Random.Shared.NextDouble());
+        try
+        {
+            return await WriteOutcomeAsync(claim, outcome, _execution?.Progress);
+        }
+        catch (Exception exception) when (exception is not RecordFaultException { IsUnreadable: true })
+        {
+            _silo.Journal.TextsNotStored(_cell, exception);
+            return await WriteOutcomeAsync(claim, outcome.WithoutTexts(), progress: null);
+        }
+    }
+
+    /// <summary>Repeats the write, and never the method, while the store is at fault. Returns null if the process ends first.</summary>
+    private async Task<JobResult?> WriteOutcomeAsync(JobClaim claim, AttemptOutcome outcome, JobProgress? progress)
+    {
+        var jitter = Random.Shared.NextDouble();
         int? failing = null;
         try
         {
@@ -268,7 +306,7 @@ internal sealed class JobRun
                 {
                     return await _cell.WriteAsync(at => AttemptMachine.Finish(at, claim, WithLockNews(outcome), progress, jitter));
                 }
-                catch (RecordFaultException fault) when (fault.Cause is not UnreachableException)
+                catch (RecordFaultException fault) when (fault is { IsPermanent: false, Cause: not UnreachableException })
                 {
                     if (_silo.Shutdown.GivenUp.IsCancellationRequested || _silo.Ending.Begun.IsCancellationRequested)
                     {
@@ -312,12 +350,17 @@ internal sealed class JobRun
         _seat?.Dispose();
         _onEnded(_cell.Key);
 
-        // The queue has passed over the job while this run had it. If the row is unknown, the scan begins at the front.
-        if (_cell.Committed() is not { } at) _silo.Backlogs.Of(Class).GoBackTo(DateTimeOffset.UnixEpoch);
-        else if (at.Job is { } job) _silo.Backlogs.Note(Class, _cell.Id, job, at.Now);
+        if (!_isPassedOver) NotePlace();
         if (Lock is not null) _silo.Backlogs.NoteReady(Class);
 
         _cell.Dispose();
         _drain.Dispose();
+    }
+
+    /// <summary>The queue has skipped the job while this run had it. If the row is unknown, the scan begins at the front.</summary>
+    private void NotePlace()
+    {
+        if (_cell.Committed() is not { } at) _silo.Backlogs.Of(Class).GoBackTo(DateTimeOffset.UnixEpoch);
+        else if (at.Job is { } job) _silo.Backlogs.Note(Class, _cell.Id, job, at.Now);
     }
 }

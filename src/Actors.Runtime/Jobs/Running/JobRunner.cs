@@ -115,6 +115,7 @@ internal sealed record RunServices(
     JobPauses Pauses,
     PermitQueues Permits,
     StoreOutages Outages,
+    BadJobs BadJobs,
     StoreRecords Store,
     JobJournal Journal,
     HostShutdown Shutdown,

@@ -32,10 +32,11 @@ internal sealed partial class SagaCatalog(
     internal async Task<JsonBlueprint?> FindAsync(SagaVersion version, CancellationToken cancellationToken)
     {
         if (registry.Documents.TryGetValue(version, out var known)) return known;
-        if ((await store.AskAsync(one => one.ReadAsync(KeyOf(version.Hash), cancellationToken))).Record is not { } record) return null;
+        if ((await store.ReadAnyAsync(KeyOf(version.Hash), cancellationToken)).Record is not { } record) return null;
+        if (store.ReadOrSkip(SagaDocument.Type, record) is not { } document) return null;
         try
         {
-            var blueprint = Read(version.Definition, version.Number, SagaDocument.Type.Read(record).Text);
+            var blueprint = Read(version.Definition, version.Number, document.Text);
             Announce(blueprint);
             return registry.Documents.GetOrAdd(version, blueprint);
         }
@@ -110,9 +111,9 @@ internal sealed partial class SagaCatalog(
     private async Task<List<SagaVersion>> ListStoredAsync(CancellationToken cancellationToken)
     {
         var query = new RecordQuery { Kind = GrainTypes.SagaDefinition };
-        var records = RecordScans.Scan(
-            query.Limit, (last, _) => listings.AskAsync(one => one.PageAsync(query with { After = last?.Key }, cancellationToken)));
-        return await records.Where(record => !registry.Names.Contains(record.Key.Key)).Select(NewestOf).ToListAsync(cancellationToken);
+        var records = RecordScans.ByKey(listings, query, cancellationToken)
+            .Where(record => !registry.Names.Contains(record.Key.Key) && store.ReadOrSkip(SagaDefinitionState.Type, record) is not null);
+        return await records.Select(NewestOf).ToListAsync(cancellationToken);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This build cannot read version {Version} of the saga definition '{Definition}'. Deploy the build that has stored it. {Detail}")]

@@ -212,7 +212,7 @@ internal sealed class RoundRunner(
             return await committer.CommitAsync(
                 context => SagaRoundMachine.Decide(context with { KnownPlan = first.Blueprint.Plan }, round, jitter));
         }
-        catch (RecordTooLargeException)
+        catch (Exception exception) when (RecordFaults.IsUnstorable(exception))
         {
             // Separate writes keep the results that fit, and find the step whose result does not.
             MachineReply reply = null!;
@@ -226,14 +226,14 @@ internal sealed class RoundRunner(
         }
     }
 
-    /// <summary>Commits a decision about the step of a call. If the row has no room for it, the saga is stuck at that step.</summary>
+    /// <summary>Commits a decision about the step of a call. If it can never be stored, the saga is stuck at that step.</summary>
     private async Task<MachineReply> CommitAsync(StepCall call, Func<DecisionContext, SagaDecision> decide)
     {
         try
         {
             return await committer.CommitAsync(context => decide(context with { KnownPlan = call.Blueprint.Plan }));
         }
-        catch (RecordTooLargeException exception)
+        catch (Exception exception) when (RecordFaults.IsUnstorable(exception))
         {
             return await committer.CommitAsync(context => SagaMachine.StopTooLarge(context, call.Step.Name, exception.Message));
         }

@@ -17,6 +17,9 @@ internal static class StepFailures
         RecordFaultException { Code: ActorsErrorCode.Fenced or ActorsErrorCode.RowHeld or ActorsErrorCode.Overloaded } fault
             => Create(FailureKind.Transient, WireNames.Of(fault.Code), fault.Message),
 
+        // Nothing was sent to the handler, and a key or a repair can let a later attempt succeed.
+        RecordFaultException { IsUnreadable: true } fault => Create(FailureKind.Transient, WireNames.Of(fault.Code), fault.Message),
+
         StepTargetException { IsMissing: true } => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.TargetMissing, exception.Message),
         StepTargetException => Create(FailureKind.Transient, WireNames.Of(ActorsErrorCode.Unavailable), exception.Message),
 
@@ -34,6 +37,7 @@ internal static class StepFailures
     /// <summary>Makes the failure for an exception that the definition's code has thrown while it made a command or a list.</summary>
     internal static CallOutcome.Failed OfDefinition(Exception exception, SagaBlueprint blueprint, bool inDoubt) => exception switch
     {
+        _ when exception.Unwrap() != exception => OfDefinition(exception.Unwrap(), blueprint, inDoubt),
         SagaDataException => NeedsBuild(FailureKind.NeedsBuild, SagaErrorCodes.Unreadable, exception.Message),
 
         // A condition compares values of different types. Earlier releases took those for unequal, so the saga asks an operator instead of
