@@ -40,7 +40,7 @@ internal sealed record StateForm(IReadOnlyList<StateForm.Part> Objects)
         }
     }
 
-    /// <summary>Says which members of this form a type hides from its handlers by what looks like a mistake, and what to declare.</summary>
+    /// <summary>Says which members of this form a type hides from its handlers without a declaration, and what to declare.</summary>
     internal List<string> Explain(Type state)
     {
         List<string> faults = [];
@@ -79,9 +79,10 @@ internal sealed record StateForm(IReadOnlyList<StateForm.Part> Objects)
                 + $"Give {computed.CodeName} a setter again. If the stored values may go, {remove}";
         }
 
-        // Without a new member, it is a removal, and entities keep the values.
         var added = shape.Members.Where(member => member.IsRead && !before.Has(member)).ToList();
-        if (added.Count == 0) return null;
+
+        // An entity would keep the value, and look renamed to the first build that adds a member.
+        if (added.Count == 0) return $"{shape.Name} no longer has '{name}'. If its values are still needed, keep it. Otherwise {remove}";
         return $"{shape.Name} no longer has '{name}', and has gained '{added[0].Name}'. "
             + $"After a rename, put [WasNamed(\"{name}\")] on {(added is [var only] ? only.CodeName : "the new member")}. "
             + $"If its values are still needed, as after a rollback, keep the member. After a removal, {remove}";

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Actors.Entities;
 
 /// <summary>
-/// Refuses the start of a build that has renamed a stored member, or computes it, without a declaration. The store remembers the forms
-/// of the builds that have started on it. See "Changed types" in README.md.
+/// Refuses the start of a build that has renamed, removed or computes a stored member without a declaration. The store remembers the
+/// forms of the builds that have started on it. See "Changed types" in README.md.
 /// </summary>
 internal sealed partial class StateFormCheck(
     RecordStore store, EntityRegistry registry, IServiceProvider services, ILogger<StateFormCheck> logger) : StartupStep
@@ -22,7 +22,6 @@ internal sealed partial class StateFormCheck(
 
     protected override async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if (services.GetService<IHostEnvironment>()?.IsDevelopment() is true) return;
         var types = registry.Types.Where(type => !type.IsBuiltIn).ToList();
         if (types.Count == 0) return;
 
@@ -43,7 +42,7 @@ internal sealed partial class StateFormCheck(
 
         if (faults.Count > 0)
         {
-            const string Heading = "This build would lose values that the store has. Declare these changes:";
+            const string Heading = "This build no longer reads members that stored entities can have. Declare these changes:";
             throw new ActorsSetupException(string.Join(Environment.NewLine, faults.Select(fault => $"- {fault}").Prepend(Heading)));
         }
 

@@ -17,15 +17,25 @@ public sealed class ChangedStateTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_stored_member_that_is_now_computed_stops_the_start_except_in_development()
+    public async Task A_stored_member_that_is_now_computed_stops_the_start_also_in_development()
+    {
+        await RunAsync<Stored>(Environments.Development);
+
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => RunAsync<Computed>(Environments.Development));
+
+        Assert.Contains("[RemovedMember(\"total\")]", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_removal_is_declared_when_it_is_made_so_that_a_later_build_can_add_a_member()
     {
         await RunAsync<Stored>();
 
-        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => RunAsync<Computed>());
-        await RunAsync<Computed>(Environments.Development);
-        await Assert.ThrowsAsync<ActorsSetupException>(() => RunAsync<Computed>());
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => RunAsync<Shortened>());
+        await RunAsync<Removed>();
+        await RunAsync<RemovedAndAdded>();
 
-        Assert.Contains("[RemovedMember(\"total\")]", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("[RemovedMember(\"comment\")]", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +78,8 @@ public sealed class ChangedStateTests : IDisposable
     }
 
     internal sealed record Touch
-        : ICommand<Sum<Stored>, bool>, ICommand<Sum<Computed>, bool>, ICommand<Sum<Renamed>, bool>, ICommand<Sum<Declared>, bool>;
+        : ICommand<Sum<Stored>, bool>, ICommand<Sum<Computed>, bool>, ICommand<Sum<Renamed>, bool>, ICommand<Sum<Declared>, bool>,
+            ICommand<Sum<Shortened>, bool>, ICommand<Sum<Removed>, bool>, ICommand<Sum<RemovedAndAdded>, bool>;
 
     internal sealed record Stored
     {
@@ -84,6 +95,25 @@ public sealed class ChangedStateTests : IDisposable
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Comment { get; init; }
+    }
+
+    internal sealed record Shortened
+    {
+        public int Total { get; init; }
+    }
+
+    [RemovedMember("comment")]
+    internal sealed record Removed
+    {
+        public int Total { get; init; }
+    }
+
+    [RemovedMember("comment")]
+    internal sealed record RemovedAndAdded
+    {
+        public int Total { get; init; }
+
+        public string? Phone { get; init; }
     }
 
     internal sealed record Renamed

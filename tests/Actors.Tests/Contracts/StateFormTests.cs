@@ -9,15 +9,15 @@ public sealed class StateFormTests
 {
     [Theory]
     [InlineData(typeof(Added))]
-    [InlineData(typeof(Shortened))]
     [InlineData(typeof(Declared))]
     [InlineData(typeof(Replaced))]
-    public void An_added_a_removed_and_a_declared_member_are_allowed(Type item) => Assert.Empty(Explain(item));
+    public void An_added_and_a_declared_member_are_allowed(Type item) => Assert.Empty(Explain(item));
 
     [Theory]
     [InlineData(typeof(Renamed), "put [WasNamed(\"note\")] on Remark")]
+    [InlineData(typeof(Shortened), "put [RemovedMember(\"note\")] on Shortened")]
     [InlineData(typeof(Computed), "'note' of Computed was stored, and is now computed")]
-    public void A_renamed_or_computed_member_is_found_at_any_depth(Type item, string expected)
+    public void A_renamed_removed_or_computed_member_is_found_at_any_depth(Type item, string expected)
         => Assert.Contains(expected, Assert.Single(Explain(item)), StringComparison.Ordinal);
 
     [Fact]
