@@ -3,8 +3,8 @@ using System.Reflection;
 namespace Actors.Jobs;
 
 /// <summary>
-/// Names the jobs of an input. Without it, they have the name of its type in kebab case. Use it if you rename or move the type, or if
-/// another program enqueues the job with its own copy of the type.
+/// Names the jobs of an input. Without it, they have the name of its type in kebab case. Use it if you rename the type, or if the inputs
+/// of two jobs have one name.
 /// </summary>
 /// <param name="name">1 to 100 characters of a-z, 0-9 and '-', beginning with a letter. No saga may have it.</param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]

@@ -348,14 +348,16 @@ public sealed class JobKeyTests(KeyHost node) : IClassFixture<KeyHost>
     }
 
     [Fact]
-    public async Task An_input_of_another_program_with_the_same_name_is_refused()
+    public async Task A_moved_or_copied_input_runs_the_job_unless_it_has_other_members()
     {
-        var (request, _) = JobRequest.Read(new Sync("copy"), new() { Id = _key }, Now);
+        var (request, _) = JobRequest.Read(new Sync("moved"), new() { Id = _key }, Now);
+        var moved = request with { InputType = "Web.Sync, Web" };
 
-        var refused = await Assert.ThrowsAsync<ActorsException>(
-            () => node.Jobs.EnqueueAsync(request with { InputType = "Web.Sync, Web" }, at: null, Cancel));
+        await Assert.ThrowsAsync<ActorsException>(() => node.Jobs.EnqueueAsync(moved with { Input = """{"feed":7}""" }, at: null, Cancel));
+        await node.Jobs.EnqueueAsync(moved, at: null, Cancel);
+        await node.Host.SettleAsync(cancellationToken: Cancel);
 
-        Assert.Contains("put [Job(\"sync\")] on", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(["moved"], Texts);
     }
 
     [Fact]

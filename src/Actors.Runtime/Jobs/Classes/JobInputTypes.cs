@@ -21,20 +21,13 @@ internal sealed partial class JobInputTypes(JobClasses classes, ILogger<JobInput
     private Refusal? Compare(JobClass job, string type)
     {
         if (type == JobRequest.NameOfType(job.Input)) return null;
-        if (Find(type) is { } own)
-        {
-            if (own.IsAssignableTo(job.Input)) return null;
-            var detail = $"The job '{job.Name}' takes {TypeNames.Full(job.Input)}, and not {TypeNames.Full(own)}, which has the same name. "
-                + "Give one of them another name with [Job], and register a class for each.";
-            return new Refusal(ActorsErrorCode.InvalidRequest, detail);
-        }
 
-        // Nothing tells another type from the caller's copy of the record, or from the record before it was moved.
-        if (job.Input.IsDefined(typeof(JobAttribute), inherit: false)) return null;
-        var unknown = $"The job '{job.Name}' takes {TypeNames.Full(job.Input)}, and not '{type}', which this silo does not have. "
-            + "If they are two jobs, give one of them another name with [Job]. "
-            + $"If the record was copied or moved, put [Job(\"{job.Name}\")] on {TypeNames.Of(job.Input)}.";
-        return new Refusal(ActorsErrorCode.InvalidRequest, unknown);
+        // A type that this build lacks is the caller's copy, or the record before it was moved. Its members are checked with the input.
+        if (Find(type) is not { } own || own.IsAssignableTo(job.Input)) return null;
+
+        var detail = $"The job '{job.Name}' takes {TypeNames.Full(job.Input)}, and not {TypeNames.Full(own)}, which has the same name. "
+            + "Give one of them another name with [Job], and register a class for each.";
+        return new Refusal(ActorsErrorCode.InvalidRequest, detail);
     }
 
     /// <summary>Returns null if this build does not have the type.</summary>
