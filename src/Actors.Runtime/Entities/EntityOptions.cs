@@ -35,7 +35,8 @@ internal sealed class EntityTypeOptions
 }
 
 /// <summary>Validates the options and the registered classes together, so that all errors are reported at once.</summary>
-internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> registrations, IOptions<ActorsClientOptions> client)
+internal sealed class EntityOptionsValidator(
+    IEnumerable<EntityRegistration> registrations, IOptions<ActorsClientOptions> client, SettingsWarnings warnings)
     : IValidateOptions<EntityOptions>
 {
     public ValidateOptionsResult Validate(string? name, EntityOptions options)
@@ -55,11 +56,13 @@ internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> reg
             if (own.Ttl is { } ttl) check.Range($"{nameof(options.Types)}:{type}:{nameof(own.Ttl)}", ttl, EntityRules.TtlMin, EntityRules.TtlMax);
         }
 
+        // Silos share their settings, so the type can belong to another service or to another build.
+        foreach (var unknown in FindUnknownTypes(options)) warnings.Log(unknown);
+
         List<string> wrong =
         [
             .. check.Result().Failures ?? [],
             .. FindConflicts(options),
-            .. FindUnknownTypes(options),
             .. EntityRegistry.Check(registrations, options),
         ];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
@@ -73,7 +76,7 @@ internal sealed class EntityOptionsValidator(IEnumerable<EntityRegistration> reg
                let given = EntityOptions.TypeOf(key)
                where !types.Contains(given)
                let nearest = types.MinBy(type => KnownSettings.Distance(given, type))
-               select $"Actors:Entities:Types:{key} names no entity type of this silo. Did you mean '{nearest}'? Otherwise remove it.";
+               select $"Actors:Entities:Types:{key} has no effect here, because this silo lacks that type. Did you mean '{nearest}'?";
     }
 
     private static IEnumerable<string> FindConflicts(EntityOptions options)

@@ -1,7 +1,9 @@
+using System.ComponentModel.Design;
 using Actors.Commands;
 using Actors.Entities;
 using Actors.Entities.Counters;
 using Actors.Entities.Documents;
+using Actors.Hosting;
 using Microsoft.Extensions.Options;
 using Shop;
 
@@ -89,7 +91,8 @@ public sealed class EntityRegistryTests
             RequestRetention = TimeSpan.Zero,
             Types = { ["counter"] = new EntityTypeOptions { Ttl = TimeSpan.FromDays(4000) } },
         };
-        var validator = new EntityOptionsValidator([new EntityRegistration(typeof(Counter))], Options.Create(new ActorsClientOptions()));
+        var warnings = new SettingsWarnings(new ServiceContainer());
+        var validator = new EntityOptionsValidator([new(typeof(Counter))], Options.Create(new ActorsClientOptions()), warnings);
         var failures = validator.Validate(null, options).Failures!.ToList();
         Assert.Contains(failures, failure => failure.Contains("Actors__Entities__RequestRetention", StringComparison.Ordinal));
         Assert.Contains(failures, failure => failure.Contains("Actors:Entities:Types:counter:Ttl", StringComparison.Ordinal));

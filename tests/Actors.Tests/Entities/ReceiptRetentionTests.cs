@@ -1,5 +1,7 @@
+using System.ComponentModel.Design;
 using Actors.Commands;
 using Actors.Entities;
+using Actors.Hosting;
 using Actors.Records;
 using Actors.Testing;
 using Microsoft.Extensions.Options;
@@ -77,8 +79,9 @@ public sealed class ReceiptRetentionTests
         var client = new ActorsClientOptions();
         if (callSeconds is { } seconds) client.CallTimeout = TimeSpan.FromSeconds(seconds);
         var options = new EntityOptions { RequestRetention = TimeSpan.FromMinutes(1) };
+        var validator = new EntityOptionsValidator([], Options.Create(client), new SettingsWarnings(new ServiceContainer()));
 
-        var result = new EntityOptionsValidator([], Options.Create(client)).Validate(name: null, options);
+        var result = validator.Validate(name: null, options);
 
         Assert.Equal(isValid, result.Succeeded);
     }
