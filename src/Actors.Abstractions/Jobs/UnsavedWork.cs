@@ -18,6 +18,8 @@ internal sealed class UnsavedWork : IDisposable
 
     private UnsavedWork(bool isJob) => _isJob = isJob;
 
+    internal static bool IsRunning => Current.Value is not null;
+
     internal static bool IsInJob => Current.Value is { _isJob: true };
 
     /// <summary>A task that the work has started can outlive it, and its messages then belong to nobody.</summary>
@@ -31,7 +33,7 @@ internal sealed class UnsavedWork : IDisposable
 
     /// <summary>Does nothing outside of such work.</summary>
     /// <param name="subject">Names the message.</param>
-    /// <param name="settled">Completes when its context tries a save, or rolls back. The work knows of a save that has failed.</param>
+    /// <param name="settled">Completes when its context tries a save, rolls back, or has unsaved rows too.</param>
     internal static void Add(string subject, Task settled)
     {
         if (Current.Value is not { } work) return;

@@ -11,13 +11,17 @@ namespace Microsoft.EntityFrameworkCore;
 public static class ActorsJobDbContextExtensions
 {
     /// <summary>Enqueues a job when the context is saved. It runs in the <see cref="ActorsContext"/> of this call.</summary>
+    /// <remarks>
+    /// The input is copied now. If it needs an id that the database generates, call this inside
+    /// <see cref="ActorsSaveDbContextExtensions.SaveWithMessagesAsync"/>.
+    /// </remarks>
     /// <param name="context">The context.</param>
     /// <param name="input">The input. Its type selects the job's class.</param>
     /// <param name="options">The id or the key, the time and the tags. A delay counts from this call.</param>
     /// <param name="dropIfEnqueued">Whether the message is dropped if a job has this id and input. Otherwise it is shown as failed.</param>
     /// <returns>The job's id.</returns>
     /// <exception cref="ActorsException">The job is invalid or too large, or this process is a single node without its class.</exception>
-    /// <exception cref="InvalidOperationException">The job has the id of a new row, which is not generated yet.</exception>
+    /// <exception cref="InvalidOperationException">The input is a row whose key is not generated yet.</exception>
     /// <example>
     /// <code>
     /// db.Enqueue(new Letter(user.Email, "Welcome"));
@@ -87,7 +91,7 @@ public static class ActorsJobDbContextExtensions
     {
         if (context.Model.FindEntityType(input.GetType())?.FindPrimaryKey() is null || context.Entry(input).IsKeySet) return;
         throw new InvalidOperationException(
-            $"This {input.GetType().Name} has no key yet, so its job would not get one. Begin a transaction, save the row, "
-            + "enqueue the job, save again, and commit. If the job is to insert the row, pass its values in a record.");
+            $"This {input.GetType().Name} has no key yet, so its job would not get one. Add the row, and call "
+            + "db.SaveWithMessagesAsync(() => db.Enqueue(row)). If the job is to insert the row, pass its values in a record.");
     }
 }

@@ -42,7 +42,7 @@ internal sealed class DbContextOutbox : IDisposable
             IsInTestHost = HostKinds.Of(services) == HostKind.Test,
             Stamps = stamps,
         };
-        Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher(), new SavedRows()];
+        Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher()];
         if (stamps is not null) Interceptors = [.. Interceptors, stamps];
     }
 

@@ -22,15 +22,45 @@ public static class ActorsReceiptDbContextExtensions
     /// <param name="work">Makes the changes. To refuse, it throws <see cref="StepRefusedException"/>. Any exception rolls back.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <exception cref="StepRefusedException">The work has refused, or the step was undone (<c>step-undone</c>).</exception>
-    /// <exception cref="InvalidOperationException">
-    /// It was already called for this database in this attempt, or the result has the id of a row that the work has not saved.
-    /// </exception>
+    /// <exception cref="InvalidOperationException">It was already called for this database in this attempt.</exception>
     public static Task<TResult> ExecuteOnceAsync<TResult>(
         this DbContext context, StepInvocation invocation, Func<Task<TResult>> work, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(invocation);
         ArgumentNullException.ThrowIfNull(work);
         return StepReceipts.ExecuteAsync(context, invocation, work, cancellationToken);
+    }
+
+    /// <summary>
+    /// Executes the work of a step or of its undo, saves the context, and then makes the result, which can so have the ids that the
+    /// database generates. A repeat returns the result of the first time.
+    /// </summary>
+    /// <typeparam name="TRows">What the work returns, such as its new row. It is not stored.</typeparam>
+    /// <typeparam name="TResult">The step's result. It is stored as JSON, and encrypted if it has a secret.</typeparam>
+    /// <param name="context">A context without a transaction and without unsaved changes.</param>
+    /// <param name="invocation">The <c>Invocation</c> of the saga's context.</param>
+    /// <param name="work">Makes the changes. To refuse, it throws <see cref="StepRefusedException"/>. Any exception rolls back.</param>
+    /// <param name="result">Makes the result from the saved rows. It can also add messages that need their ids.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <exception cref="StepRefusedException">The work has refused, or the step was undone (<c>step-undone</c>).</exception>
+    /// <exception cref="InvalidOperationException">It was already called for this database in this attempt.</exception>
+    public static Task<TResult> ExecuteOnceAsync<TRows, TResult>(
+        this DbContext context,
+        StepInvocation invocation,
+        Func<Task<TRows>> work,
+        Func<TRows, TResult> result,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        ArgumentNullException.ThrowIfNull(result);
+        return context.ExecuteOnceAsync(invocation, SaveFirstAsync, cancellationToken);
+
+        async Task<TResult> SaveFirstAsync()
+        {
+            var rows = await work().ConfigureAwait(false);
+            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            return result(rows);
+        }
     }
 
     /// <inheritdoc cref="ExecuteOnceAsync{TResult}(DbContext, StepInvocation, Func{Task{TResult}}, CancellationToken)"/>

@@ -44,18 +44,6 @@ internal sealed class StepReceipts(
             : null;
     }
 
-    private static void RequireIds(object result, NewRows rows)
-    {
-        foreach (var value in UnsetValue.FindInJson(ActorsJson.WriteRequest(result)))
-        {
-            if (rows.FindKeyOf(result, value) is not { } key) continue;
-            throw new InvalidOperationException(
-                $"The result of ExecuteOnceAsync has a 0 or an empty GUID in {value.Description}, and was made before {key} was generated. "
-                + "So its work was rolled back. Call SaveChangesAsync inside the work, before you make the result. "
-                + "Do that also for a bare 0 that is meant. If an id means 'none', use null.");
-        }
-    }
-
     private static TResult Read<TResult>(string json) => json == NoResult ? default! : StoredJson.Default.Read<TResult>(json);
 
     private async Task<TResult> ExecuteAsync<TResult>(Func<Task<TResult>> work)
@@ -122,11 +110,7 @@ internal sealed class StepReceipts(
     private async Task<TResult> SaveAsync<TResult>(Func<Task<TResult>> work)
     {
         var result = await work().ConfigureAwait(false);
-        var rows = result is null ? null : new NewRows(context);
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-
-        // Only now, because a result that holds the row itself gets its id from the save.
-        if (rows is { IsEmpty: false }) RequireIds(result!, rows);
         return result;
     }
 

@@ -1,29 +1,46 @@
+using Actors.Sagas;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 
 namespace Actors.Manual.Tests.Jobs;
 
-/// <summary>The example of "The outbox" about an id that the database generates.</summary>
+/// <summary>The examples of "The outbox" about an id that the database generates.</summary>
 [SecondTier]
-public sealed class GeneratedIdExample
+public sealed class GeneratedIdExample : IDisposable
 {
+    private readonly SqliteConnection _connection = new("Data Source=:memory:");
+
+    public void Dispose() => _connection.Dispose();
+
     [Fact]
     public async Task The_job_gets_the_id_of_its_row()
     {
-        await using var connection = new SqliteConnection("Data Source=:memory:");
-        await connection.OpenAsync();
-        await using var db = new InvoicesDb(new DbContextOptionsBuilder<InvoicesDb>().UseSqlite(connection).Options);
-        await db.Database.EnsureCreatedAsync();
+        await using var db = await OpenAsync();
         var invoice = new Invoice();
 
-        await using var transaction = await db.Database.BeginTransactionAsync();
         db.Invoices.Add(invoice);
-        await db.SaveChangesAsync();
-        db.Enqueue(new SendInvoice(invoice.Id));
-        await db.SaveChangesAsync();
-        await transaction.CommitAsync();
+        await db.SaveWithMessagesAsync(() => db.Enqueue(new SendInvoice(invoice.Id)));
 
         Assert.Equal(1, Assert.Single(db.GetEnqueuedJobs<SendInvoice>()).Input.InvoiceId);
+    }
+
+    [Fact]
+    public async Task The_step_returns_the_id_of_its_row()
+    {
+        await using var db = await OpenAsync();
+        var x = new { Invocation = new StepInvocation { IdempotencyKey = "bill" } };
+
+        var id = await db.ExecuteOnceAsync(x.Invocation, () => db.AddInvoiceAsync(), invoice => invoice.Id);
+
+        Assert.Equal(1, id);
+    }
+
+    private async Task<InvoicesDb> OpenAsync()
+    {
+        await _connection.OpenAsync();
+        var db = new InvoicesDb(new DbContextOptionsBuilder<InvoicesDb>().UseSqlite(_connection).Options);
+        await db.Database.EnsureCreatedAsync();
+        return db;
     }
 
     public sealed record SendInvoice(long InvoiceId);
@@ -36,6 +53,8 @@ public sealed class GeneratedIdExample
     public sealed class InvoicesDb(DbContextOptions<InvoicesDb> options) : DbContext(options)
     {
         public DbSet<Invoice> Invoices => Set<Invoice>();
+
+        public async Task<Invoice> AddInvoiceAsync() => (await Invoices.AddAsync(new Invoice())).Entity;
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActors();
     }

@@ -1,25 +1,29 @@
+using System.Data.Common;
 using Actors.Jobs;
 using Actors.Sagas;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Actors.Tests.EntityFramework;
 
-/// <summary>A message or a result copies the id of a row before that id is generated. No host is needed to notice it.</summary>
+/// <summary>Messages and results get the ids that the database generates. No host is needed for that.</summary>
 public sealed class GeneratedIdTests : IDisposable
 {
-    private const string Remedy = "save again, and commit";
-
     private readonly SqliteConnection _connection = new("Data Source=:memory:");
+    private readonly FailingInsert _fault = new();
     private readonly Store _db;
 
     public GeneratedIdTests()
     {
         _connection.Open();
-        _db = NewContext();
+        var options = new DbContextOptionsBuilder().UseSqlite(_connection, sqlite => sqlite.ExecutionStrategy(needs => new Retries(needs)));
+        _db = new Store(options.AddInterceptors(_fault).Options);
         _db.Database.EnsureCreated();
     }
+
+    private (int Orders, int Jobs) Stored => (_db.Set<Order>().Count(), _db.GetEnqueuedJobs<Mail>().Count);
 
     public void Dispose()
     {
@@ -27,254 +31,111 @@ public sealed class GeneratedIdTests : IDisposable
         _connection.Dispose();
     }
 
-    [Theory]
-    [InlineData("member")]
-    [InlineData("other name")]
-    [InlineData("name of the row")]
-    [InlineData("list")]
-    [InlineData("nested row")]
-    [InlineData("link")]
-    [InlineData("column of another row")]
-    [InlineData("number sign")]
-    [InlineData("number")]
-    [InlineData("foreign key")]
-    [InlineData("job id")]
-    [InlineData("job key")]
-    [InlineData("tag")]
-    [InlineData("saga id")]
-    [InlineData("saga input")]
-    [InlineData("signal")]
-    [InlineData("entity id")]
-    public void A_message_with_an_id_that_is_not_generated_yet_is_refused(string place)
+    [Fact]
+    public async Task A_message_gets_the_id_of_its_row_in_its_input_and_its_key()
     {
         var order = _db.Add(new Order()).Entity;
 
-        var refusal = Assert.Throws<InvalidOperationException>(() => Add(place, order));
+        await _db.SaveWithMessagesAsync(() => _db.Enqueue(new Mail(order.Id), new JobOptions { Key = $"mail-{order.Id}" }), Cancel);
 
-        Assert.Contains("Order.Id", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(Remedy, refusal.Message, StringComparison.Ordinal);
-        Assert.Single(_db.ChangeTracker.Entries());
+        var job = Assert.Single(_db.GetEnqueuedJobs<Mail>());
+        Assert.Equal((1, "mail-1"), (job.Input.OrderId, job.Id));
     }
 
     [Fact]
-    public void A_message_that_is_added_before_its_row_stops_the_save()
+    public async Task The_in_memory_provider_needs_no_transaction()
     {
-        var order = new Order();
-        _db.Enqueue(new Mail { OrderId = order.Id });
-        _db.Add(order);
+        await using var db = new Store(new DbContextOptionsBuilder().UseInMemoryDatabase($"{Guid.NewGuid()}").Options);
+        var order = db.Add(new Order()).Entity;
 
-        Assert.Contains(Remedy, Assert.Throws<InvalidOperationException>(() => _db.SaveChanges()).Message, StringComparison.Ordinal);
-        Assert.Empty(_db.Set<Order>());
+        await db.SaveWithMessagesAsync(() => db.Enqueue(new Mail(order.Id)), Cancel);
+
+        Assert.Equal(1, Assert.Single(db.GetEnqueuedJobs<Mail>()).Input.OrderId);
     }
 
     [Fact]
-    public void A_guid_that_the_context_generates_later_stops_the_save()
+    public async Task A_transient_failure_of_the_rows_is_retried()
     {
-        var voucher = new Voucher();
-        _db.Enqueue(new Mail { VoucherId = voucher.Id });
-        _db.Add(voucher);
+        _fault.Table = "Order";
 
-        Assert.Contains("Voucher.Id", Assert.Throws<InvalidOperationException>(() => _db.SaveChanges()).Message, StringComparison.Ordinal);
+        await SaveOrderAsync();
+
+        Assert.Equal((1, 1), Stored);
     }
 
     [Fact]
-    public void A_message_of_an_interceptor_stops_the_save()
+    public async Task A_failure_of_the_messages_stores_nothing_and_leaves_nothing_to_save()
     {
-        using var db = NewContext(new DomainEvents());
-        db.Add(new Order());
+        _fault.Table = "actors_outbox";
 
-        Assert.Contains(Remedy, Assert.Throws<InvalidOperationException>(() => db.SaveChanges()).Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<DbUpdateException>(SaveOrderAsync);
+        await _db.SaveChangesAsync(Cancel);
+
+        Assert.Equal((0, 0), Stored);
     }
 
     [Fact]
-    public void A_zero_that_is_no_id_of_a_new_row_is_saved()
+    public async Task A_transaction_of_the_application_decides_about_both_saves()
     {
-        _db.Add(new Order());
-        _db.Enqueue(new Mail { Discount = 0, Paid = 0, Text = "0 items at 0.50, v1.0" });
-        _db.Enqueue(new Mail { CustomerId = 0, VoucherId = Guid.Empty });
-        _db.Enqueue(new Mail { CustomerId = 7, Order = 0 });
-        _db.Enqueue(new Mail { TenantId = 0, Text = "<a style='border:0' class='border-0' href='?sortOrder=0'>Order 0% loans</a>" });
-        _db.Enqueue(new Mail(), new JobOptions { Id = "import-17-0" });
-        _db.SendCommand("shard-0", new Append("0"));
+        await _db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var undone = await _db.Database.BeginTransactionAsync(Cancel);
+            await SaveOrderAsync();
+            Assert.Equal((1, 1), Stored);
+        });
 
-        _db.SaveChanges();
-
-        Assert.Equal(5, _db.GetEnqueuedJobs<Mail>().Count);
+        Assert.Equal((0, 0), Stored);
     }
 
     [Fact]
-    public void A_zero_in_a_column_of_one_new_row_is_not_taken_for_the_id_of_another()
+    public async Task A_step_and_its_repeat_return_the_id_of_its_row()
     {
-        _db.AddRange(new Order(), new Customer());
-        _db.Enqueue(new Mail { TenantId = 0 });
+        int[] ids = [await PlaceAsync(), await PlaceAsync()];
 
-        _db.SaveChanges();
+        Assert.Equal([1, 1], ids);
+        Assert.Equal((1, 0), Stored);
 
-        Assert.Single(_db.GetEnqueuedJobs<Mail>());
+        Task<int> PlaceAsync() => _db.ExecuteOnceAsync(
+            new StepInvocation { IdempotencyKey = "step" }, () => Task.FromResult(_db.Add(new Order()).Entity), order => order.Id, Cancel);
     }
 
-    [Fact]
-    public void A_zero_that_is_named_like_a_foreign_key_to_a_new_row_is_that_rows_id()
+    private Task SaveOrderAsync()
     {
-        var order = new Order();
-        _db.Add(new Voucher { Sale = order });
-
-        var refusal = Assert.Throws<InvalidOperationException>(() => _db.Enqueue(new Mail { SaleId = order.Id }));
-
-        Assert.Contains("Order.Id", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void The_way_that_the_refusal_names_gives_the_job_its_id()
-    {
-        using var transaction = _db.Database.BeginTransaction();
         var order = _db.Add(new Order()).Entity;
-        _db.SaveChanges();
-        _db.Enqueue(new Mail { OrderId = order.Id, PurchaseId = 0 });
-        _db.SaveChanges();
-        transaction.Commit();
-
-        Assert.Equal(1, Assert.Single(_db.GetEnqueuedJobs<Mail>()).Input.OrderId);
-    }
-
-    [Theory]
-    [InlineData("id", true)]
-    [InlineData("ids", true)]
-    [InlineData("record", true)]
-    [InlineData("text", true)]
-    [InlineData("id as text", true)]
-    [InlineData("id as a wider number", true)]
-    [InlineData("saved id", false)]
-    [InlineData("row", false)]
-    [InlineData("discount", false)]
-    [InlineData("record with a discount", false)]
-    public async Task A_result_with_an_id_that_is_not_generated_yet_is_rolled_back(string result, bool isRefused)
-    {
-        var step = new StepInvocation { IdempotencyKey = "step" };
-
-        var refusal = await Record.ExceptionAsync(() => _db.ExecuteOnceAsync(step, () => Task.FromResult(Work()), Cancel));
-
-        Assert.Equal(isRefused ? true : null, refusal?.Message.Contains("Order.Id", StringComparison.Ordinal));
-        Assert.Equal(isRefused ? 0 : 1, await _db.Set<Order>().CountAsync(Cancel));
-
-        object Work()
-        {
-            var order = _db.Add(new Order()).Entity;
-            if (result == "saved id") _db.SaveChanges();
-            return result switch
-            {
-                "ids" => new List<int> { order.Id },
-                "record" => new Mail { OrderId = order.Id },
-                "text" => $"orders/{order.Id}",
-                "id as text" => $"{order.Id}",
-                "id as a wider number" => (long)order.Id,
-                "row" => new { Order = order, Count = 0 },
-                "discount" => 0m,
-                "record with a discount" => new Mail { Discount = 0 },
-                _ => order.Id,
-            };
-        }
-    }
-
-    private Store NewContext(params IInterceptor[] interceptors)
-        => new(new DbContextOptionsBuilder().UseSqlite(_connection).AddInterceptors(interceptors).Options);
-
-    private void Add(string place, Order order)
-    {
-        Action add = place switch
-        {
-            "member" => () => _db.Enqueue(new Mail { OrderId = order.Id }),
-            "other name" => () => _db.Enqueue(new Mail { PurchaseId = order.Id }),
-            "name of the row" => () => _db.Enqueue(new Mail { Order = order.Id }),
-            "list" => () => _db.Enqueue(new Mail { OrderIds = [7, order.Id] }),
-            "nested row" => () => _db.Enqueue(new Mail { Row = order }),
-            "link" => () => _db.Enqueue(new Mail { Text = $"https://shop.example/orders/{order.Id}" }),
-            "column of another row" => () => _db.Enqueue(new Mail { EntityId = order.Id }),
-            "number sign" => () => _db.Enqueue(new Mail { Text = $"Order #{order.Id}" }),
-            "number" => () => _db.Enqueue(new Mail { OrderNumber = order.Id }),
-            "foreign key" => () => _db.Enqueue(new Mail { SaleId = order.Id }),
-            "job id" => () => _db.Enqueue(new Mail(), new JobOptions { Id = $"mail-{order.Id}" }),
-            "job key" => () => _db.Enqueue(new Mail(), new JobOptions { Key = $"{order.Id}" }),
-            "tag" => () => _db.Enqueue(new Mail(), new JobOptions { Tags = [$"order:{order.Id}"] }),
-            "saga id" => () => _db.StartSaga($"{order.Id}", new Meal("pizza")),
-            "saga input" => () => _db.StartSaga("in-json", "a", $$"""{"order_id":"{{order.Id}}"}"""),
-            "signal" => () => _db.SignalSaga<Deliver>("a", "accepted", new { order.Id }),
-            _ => () => _db.SendCommand($"order-{order.Id}", new Append("a")),
-        };
-        add();
+        return _db.SaveWithMessagesAsync(() => _db.Enqueue(new Mail(order.Id)), Cancel);
     }
 
     private sealed class Store(DbContextOptions options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder)
-        {
-            modelBuilder.AddActors().Entity<Order>();
-            modelBuilder.Entity<Customer>();
-            modelBuilder.Entity<Voucher>();
-        }
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddActors().Entity<Order>();
     }
 
     private sealed class Order
     {
         public int Id { get; set; }
-
-        public int TenantId { get; set; }
     }
 
-    private sealed class Customer
+    private sealed record Mail(int OrderId);
+
+    private sealed class Retries(ExecutionStrategyDependencies dependencies) : ExecutionStrategy(dependencies, 2, TimeSpan.Zero)
     {
-        public long Id { get; set; }
+        protected override bool ShouldRetryOn(Exception exception) => exception is TimeoutException;
     }
 
-    private sealed class Voucher
+    /// <summary>Fails the next insert into a table.</summary>
+    private sealed class FailingInsert : DbCommandInterceptor
     {
-        public Guid Id { get; set; }
+        internal string? Table { get; set; }
 
-        public int EntityId { get; set; }
-
-        public Order? Sale { get; set; }
-
-        public int? SaleId { get; set; }
-    }
-
-    private sealed record Mail
-    {
-        public long? OrderId { get; init; }
-
-        public long? OrderNumber { get; init; }
-
-        public long? PurchaseId { get; init; }
-
-        public long? EntityId { get; init; }
-
-        public long? SaleId { get; init; }
-
-        public long? TenantId { get; init; }
-
-        public long? CustomerId { get; init; }
-
-        public Guid? VoucherId { get; init; }
-
-        public long? Order { get; init; }
-
-        public long[] OrderIds { get; init; } = [];
-
-        public Order? Row { get; init; }
-
-        public long? Discount { get; init; }
-
-        public long? Paid { get; init; }
-
-        public string? Text { get; init; }
-    }
-
-    private sealed class DomainEvents : SaveChangesInterceptor
-    {
-        public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
+        public override ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
+            DbCommand command,
+            CommandEventData eventData,
+            InterceptionResult<DbDataReader> result,
+            CancellationToken cancellationToken = default)
         {
-            var db = eventData.Context!;
-            db.Enqueue(new Mail { OrderId = db.ChangeTracker.Entries<Order>().Single().Entity.Id });
-            return result;
+            if (!command.CommandText.StartsWith($"INSERT INTO \"{Table}\"", StringComparison.Ordinal)) return new(result);
+            Table = null;
+            throw new TimeoutException();
         }
     }
 }

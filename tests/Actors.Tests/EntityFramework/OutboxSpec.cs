@@ -33,6 +33,19 @@ public abstract class OutboxSpec(BooksHost app)
         Assert.Equal(0, await CountMessagesAsync("with-rows"));
     }
 
+    [Fact]
+    public async Task A_message_is_delivered_with_the_id_that_its_save_has_generated()
+    {
+        await using var books = app.NewContext();
+        var line = books.Lines.Add(new Line { Text = "numbered" }).Entity;
+
+        await books.SaveWithMessagesAsync(() => books.SendCommand("numbered", new Append($"{line.Id}")), Cancel);
+        await app.Host.SettleAsync(cancellationToken: Cancel);
+
+        var stored = await books.Lines.AsNoTracking().SingleAsync(row => row.Text == "numbered", Cancel);
+        Assert.Equal([$"{stored.Id}"], await app.EntriesAsync("numbered"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

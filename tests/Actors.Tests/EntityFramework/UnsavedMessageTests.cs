@@ -72,6 +72,40 @@ public sealed class UnsavedMessageTests(SqliteBooks app)
     }
 
     [Fact]
+    public async Task A_request_can_discard_a_message_together_with_its_rows()
+    {
+        await using var web = await StartWebAsync(routes =>
+        {
+            routes.MapGet("/preview", (Books books) =>
+            {
+                books.Lines.Add(new Line { Text = "preview" });
+                Forget(books);
+            });
+            routes.MapGet("/message-first", (Books books) =>
+            {
+                Forget(books);
+                books.Lines.Add(new Line { Text = "preview" });
+                books.ChangeTracker.Clear();
+            });
+            routes.MapGet("/change", (Books books) =>
+            {
+                books.Attach(new Tariff { Id = "a", Text = "old" }).Entity.Text = "new";
+                Forget(books);
+            });
+            routes.MapGet("/too-late", (Books books) =>
+            {
+                books.Lines.Add(new Line { Text = "saved" });
+                books.SaveChanges();
+                Forget(books);
+            });
+        });
+
+        var statuses = await GetAsync(web, "/preview", "/message-first", "/change", "/too-late");
+
+        Assert.Equal([HttpStatusCode.OK, HttpStatusCode.OK, HttpStatusCode.OK, HttpStatusCode.InternalServerError], statuses);
+    }
+
+    [Fact]
     public void A_commit_with_an_unsaved_message_is_refused()
     {
         using var books = app.NewContext();

@@ -11,7 +11,6 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
     private readonly List<OutboxMessage> _all = [];
     private readonly Dictionary<string, OutboxMessage> _lastOfTargets = [];
     private readonly Dictionary<(string Address, string Name), (OutboxMessage Message, Run Run)> _lastOfNames = [];
-    private readonly EarlyMessages _early = new(context);
     private int _endedSaves;
     private int? _countAtSave;
 
@@ -23,10 +22,9 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
         + "twice. Call ChangeTracker.Clear() before you repeat the work, or repeat only SaveChanges.");
 
     /// <summary>Call it before a message is added to the context. Returns false if the context has it already.</summary>
-    /// <exception cref="InvalidOperationException">The message lacks an id, is left from failed work, or is cancelled.</exception>
+    /// <exception cref="InvalidOperationException">The message is left from failed work, or is cancelled.</exception>
     internal bool Add(OutboxMessage message)
     {
-        _early.Check(message);
         var run = new Run(_endedSaves, context.Database.CurrentTransaction?.TransactionId);
         if (!message.IsMerged && IsLeftFromFailedWork(message, run)) return false;
         if (message is { IsJob: true, IsMerged: false }) RequireNotCancelled(message);
@@ -130,7 +128,6 @@ internal sealed class UnsavedMessages(DbContext context, UntriedMessages untried
 
         // The application can have accepted the changes of an earlier save by itself.
         ForgetSaved();
-        _early.CheckAll();
         _countAtSave = _all.Count;
     }
 

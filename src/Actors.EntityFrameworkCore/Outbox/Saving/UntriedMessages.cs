@@ -1,5 +1,6 @@
 using Actors.Jobs;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.Extensions.Logging;
 
 namespace Actors.EntityFrameworkCore;
@@ -24,7 +25,9 @@ internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
         _use = context.ContextId;
         _first ??= subject;
         _count++;
-        _settled ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (!UnsavedWork.IsRunning) return;
+
+        _settled ??= WatchRows();
         UnsavedWork.Add(_first, _settled.Task);
     }
 
@@ -32,7 +35,7 @@ internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
     internal void Settle()
     {
         ReportEarlierUse();
-        _settled?.SetResult();
+        _settled?.TrySetResult();
         Clear();
     }
 
@@ -45,6 +48,29 @@ internal sealed partial class UntriedMessages(DbContext context, ILogger logger)
     {
         if (_first is not null) LogNeverSaved(logger, context.GetType().Name, _count, _first);
         Clear();
+    }
+
+    private static bool IsUnsavedRow(EntityEntry entry)
+        => entry is { Entity: not OutboxMessage, State: EntityState.Added or EntityState.Modified or EntityState.Deleted };
+
+    /// <summary>Work may discard its messages together with its rows, as a preview does. So only messages without rows fail it.</summary>
+    private TaskCompletionSource WatchRows()
+    {
+        var settled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var tracker = context.ChangeTracker;
+        if (tracker.Entries().Any(IsUnsavedRow)) settled.SetResult();
+
+        // A pool removes the handlers.
+        tracker.Tracked -= NoteRow;
+        tracker.Tracked += NoteRow;
+        tracker.StateChanged -= NoteRow;
+        tracker.StateChanged += NoteRow;
+        return settled;
+    }
+
+    private void NoteRow(object? sender, EntityEntryEventArgs change)
+    {
+        if (IsUnsavedRow(change.Entry)) _settled?.TrySetResult();
     }
 
     private void Clear() => (_first, _count, _settled) = (null, 0, null);
