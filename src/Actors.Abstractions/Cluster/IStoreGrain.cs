@@ -10,6 +10,10 @@ internal interface IStoreGrain : IGrainWithStringKey
     [Alias("Describe")]
     Task<StoreDescription> DescribeAsync(CancellationToken cancellationToken);
 
+    /// <summary>Says which store this is. It asks no database.</summary>
+    [Alias("Identify")]
+    Task<StoreIdentity> IdentifyAsync(CancellationToken cancellationToken);
+
     /// <summary>Stores a plan, which the silos then work off. Repeating it changes nothing.</summary>
     [Alias("Plan"), ResponseTimeout("00:00:25")]
     Task<StoreReply<PlanPreview>> PlanAsync(StoreChange change, CancellationToken cancellationToken);

@@ -19,6 +19,7 @@ internal sealed class DbContextOutbox : IDisposable
     private readonly IServiceProvider _services;
     private readonly DbContextSource _source;
     private readonly MessageCipher _cipher;
+    private readonly OwnStore _store;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lazy<OutboxRelay> _relay;
@@ -31,6 +32,7 @@ internal sealed class DbContextOutbox : IDisposable
         _time = services.GetRequiredService<TimeProvider>();
         _logger = LoggerOf(services);
         _cipher = new MessageCipher(new SecretKeys(services));
+        _store = new OwnStore(services.GetRequiredService<GrainCalls>, isTest: HostKinds.Of(services) == HostKind.Test);
         _relay = new Lazy<OutboxRelay>(CreateRelay);
         ContextType = source.Type;
         _tenants = source.HasTenants ? CreateTenantShards() : null;
@@ -39,7 +41,7 @@ internal sealed class DbContextOutbox : IDisposable
         Instruments = new OutboxInstruments(services.GetRequiredService<IMeterFactory>(), ContextType.Name, () => Shards.Status, _time);
         Writer = new OutboxWriter(Shards, _cipher, _time, services.GetService<ILocalTargets>, _logger)
         {
-            IsInTestHost = HostKinds.Of(services) == HostKind.Test,
+            Store = _store,
             Stamps = stamps,
         };
         Interceptors = [new DatabaseGuard(Writer, Shards), new MessageNumbering(), new RetryWatcher()];
@@ -128,7 +130,7 @@ internal sealed class DbContextOutbox : IDisposable
         courier.FailureStored += () => FailureStored?.Invoke();
         _cipher.RequireValidKeys();
         RunningOutboxes.Add(this);
-        return new OutboxRelay(Shards, courier, RequireUsable, _time, _logger);
+        return new OutboxRelay(Shards, courier, _store, RequireUsable, _time, _logger);
     }
 
     /// <summary>The context of a tenant is checked at its first message.</summary>

@@ -207,4 +207,7 @@ internal enum MessageType
     EncryptedSagaStart = 12,
 
     KeyedJob = 13,
+
+    /// <summary>No message, but the row that names the table's store.</summary>
+    StoreBinding = 14,
 }

@@ -1,6 +1,7 @@
 using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime.MembershipService.SiloMetadata;
@@ -35,6 +36,19 @@ internal sealed class ClusterSetup(IClusterMembershipService membership, ISiloMe
         var lacksVolume = services.GetRequiredService<VolumeCheck>().LacksVolume;
         var standsBy = services.GetRequiredService<StoreRecords>().StandsBy;
         return new SetupDescription(WireNames.Of(kind), HasMembershipTable(services), [.. silos], lacksVolume, standsBy);
+    }
+
+    internal StoreIdentity IdentifyStore()
+    {
+        var store = services.GetRequiredService<RecordStore>();
+        var first = store.FirstMember;
+        var id = first.Kind == StoreKind.Memory ? null : store.Map.Founders[0];
+        var isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() is true;
+        var isDemo = services.ReadUnvalidated<TemporaryStoreOptions>().AllowTemporary;
+        return new StoreIdentity(id, first.FilePath ?? first.Place.TrimEnd(','), IsProvisional: isDevelopment || isDemo)
+        {
+            IsPaused = services.GetRequiredService<StoreRecords>().AwaitsResume,
+        };
     }
 
     private SiloSetupDescription Describe(ClusterMember member)

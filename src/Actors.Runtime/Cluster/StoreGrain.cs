@@ -32,6 +32,8 @@ internal sealed class StoreGrain(
         };
     }
 
+    public Task<StoreIdentity> IdentifyAsync(CancellationToken cancellationToken) => Task.FromResult(setup.IdentifyStore());
+
     public Task<StoreReply<PlanPreview>> PlanAsync(StoreChange change, CancellationToken cancellationToken)
         => ChangeAsync(changes.PlanAsync(change, cancellationToken));
 

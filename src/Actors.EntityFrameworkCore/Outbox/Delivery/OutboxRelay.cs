@@ -5,13 +5,17 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Runs a <see cref="ShardRelay"/> for each table of an outbox, while the host runs.</summary>
-internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, Action requireUsable, TimeProvider time, ILogger logger)
+internal sealed class OutboxRelay(
+    IOutboxShards shards, OutboxCourier courier, OwnStore store, Action requireUsable, TimeProvider time, ILogger logger)
     : IHostedLifecycleService, IPendingWork, IDisposable
 {
     internal static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a stop waits for the messages of the last requests.</summary>
     private static readonly TimeSpan LastDeliveries = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a start waits to learn whose table it has.</summary>
+    private static readonly TimeSpan StartCheck = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan StopPause = TimeSpan.FromMilliseconds(20);
 
@@ -27,11 +31,15 @@ internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, A
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>By now the silo or the client has started, and so has a hosted service that migrates the database.</summary>
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public async Task StartedAsync(CancellationToken cancellationToken)
     {
+        if (shards is SingleShard { All: [var only] } && !store.IsTest)
+        {
+            await RefuseOtherStoreAsync(only.Binding, cancellationToken).ConfigureAwait(false);
+        }
+
         using var unshared = ExecutionContext.SuppressFlow();
         _running = Task.Run(() => shards.RunAsync(ServeAsync, _stopping.Token), CancellationToken.None);
-        return Task.CompletedTask;
     }
 
     /// <summary>What is left stays in the table, for another process or the next start.</summary>
@@ -63,10 +71,18 @@ internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, A
         var hasWorked = false;
         foreach (var shard in shards.All.Where(shard => shard.Database.IsExpected))
         {
-            hasWorked |= await new ShardRelay(shard, courier, time, logger).DrainAsync(cancellationToken).ConfigureAwait(false);
+            hasWorked |= await new ShardRelay(shard, courier, store, time, logger).DrainAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return hasWorked;
+    }
+
+    /// <summary>An outage or a missing table stops no start. The relay then repeats the check, and logs its fault.</summary>
+    private async Task RefuseOtherStoreAsync(StoreBinding binding, CancellationToken cancellationToken)
+    {
+        Task checking = binding.RequireAsync(store, time, cancellationToken);
+        await checking.WaitAsync(StartCheck, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (binding.Refusal is { } refusal) throw new ActorsSetupException(refusal);
     }
 
     private bool IsDelivering() => !_running.IsCompleted && shards.All.Any(shard => !shard.Database.IsShared && !shard.Queue.IsIdle);
@@ -81,6 +97,6 @@ internal sealed class OutboxRelay(IOutboxShards shards, OutboxCourier courier, A
     {
         // The steps of a saga would use that connection beside the test's next request. So only DrainAsync delivers, while the test waits.
         if (shard.Database.IsShared) return Task.CompletedTask;
-        return new ShardRelay(shard, courier, time, logger).RunAsync(stopping);
+        return new ShardRelay(shard, courier, store, time, logger).RunAsync(stopping);
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>Works through the targets that commits to one table have named, and sweeps it for those that nobody works on.</summary>
-internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courier, TimeProvider time, ILogger logger)
+internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courier, OwnStore store, TimeProvider time, ILogger logger)
 {
     private const int Workers = 32;
     private const int MessagesPerTurn = 100;
@@ -36,7 +36,7 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
         foreach (var target in await shard.Table.ListTargetsAsync(cancellationToken).ConfigureAwait(false))
         {
             var backlog = new Backlog(target);
-            while (await courier.DeliverNextAsync(shard, backlog, cancellationToken).ConfigureAwait(false) != Delivery.NoneDue)
+            while (await DeliverNextAsync(backlog, cancellationToken).ConfigureAwait(false) != Delivery.NoneDue)
             {
                 hasWorked = true;
             }
@@ -58,11 +58,19 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
     {
         for (var sent = 0; sent < MessagesPerTurn; sent++)
         {
-            var delivery = await courier.DeliverNextAsync(shard, backlog, stopping).ConfigureAwait(false);
+            var delivery = await DeliverNextAsync(backlog, stopping).ConfigureAwait(false);
             if (delivery is Delivery.NoneDue or Delivery.Failed) return false;
         }
 
         return true;
+    }
+
+    private async Task<Delivery> DeliverNextAsync(Backlog backlog, CancellationToken cancellationToken)
+    {
+        var serves = await shard.Binding.RequireAsync(store, time, cancellationToken).ConfigureAwait(false);
+        return serves(backlog.Target)
+            ? await courier.DeliverNextAsync(shard, backlog, cancellationToken).ConfigureAwait(false)
+            : Delivery.NoneDue;
     }
 
     private async Task SweepAsync(CancellationToken stopping)
@@ -99,7 +107,8 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
         var due = DueRange.At(now);
         if (!await shard.Table.HasDueAsync(due, stopping).ConfigureAwait(false)) return false;
 
-        var found = await shard.Table.ListDueTargetsAsync(due, TargetsPerSweep, stopping).ConfigureAwait(false);
+        var serves = await shard.Binding.RequireAsync(store, time, stopping).ConfigureAwait(false);
+        var found = (await shard.Table.ListDueTargetsAsync(due, TargetsPerSweep, stopping).ConfigureAwait(false)).FindAll(serves);
         List<string> targets = [.. found.Distinct()];
         await shard.Table.ClaimAsync(targets, due, (now + ClaimTime).ToUnixTimeMilliseconds(), stopping).ConfigureAwait(false);
         shard.Queue.Add(targets);
@@ -109,6 +118,9 @@ internal sealed partial class ShardRelay(OutboxShard shard, OutboxCourier courie
     private async Task<OutboxCensus> CountAsync(CancellationToken stopping)
     {
         var census = await shard.CountAsync(stopping).ConfigureAwait(false);
+
+        // Also without a message, so that an idle table is not left to another store.
+        if (!store.IsTest && !shard.Binding.IsAllowed) await shard.Binding.RequireAsync(store, time, stopping).ConfigureAwait(false);
         _lastError = null;
         return census;
     }

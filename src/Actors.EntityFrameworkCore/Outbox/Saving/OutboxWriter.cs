@@ -21,8 +21,8 @@ internal sealed partial class OutboxWriter(
     private static readonly OutboxWriter OfUnitTests =
         new(shards: null, cipher: null, TimeProvider.System, () => null, NullLogger.Instance);
 
-    /// <summary>Whether this is a test host, whose contexts may have options that were built by hand.</summary>
-    internal bool IsInTestHost { get; init; }
+    /// <summary>Null in a unit test.</summary>
+    internal OwnStore? Store { get; init; }
 
     /// <summary>Null if the outbox has no tenants.</summary>
     internal TenantStamps? Stamps { get; init; }
@@ -83,6 +83,7 @@ internal sealed partial class OutboxWriter(
         if (!unsaved.Add(message)) return;
         if (admission == Admission.Repeat) LogRepeat(logger, message.Id, message.Target);
 
+        Store?.NoteTarget(message.Target);
         var entry = context.Add(message);
         var isInMemory = IsForUnitTest || shard?.Database.Reach == DatabaseReach.InMemory;
         if (entry.Property(added => added.Sequence).IsTemporary || isInMemory) return;
@@ -97,7 +98,7 @@ internal sealed partial class OutboxWriter(
     /// <exception cref="ActorsSetupException">The messages of the context could be delivered in another order.</exception>
     internal void RequireOrder(DbContext context)
     {
-        if (IsInTestHost || FindGuard(context) is not null) return;
+        if (Store is { IsTest: true } || FindGuard(context) is not null) return;
         if (Providers.Of(context) is Provider.Sqlite or Provider.InMemory) return;
 
         var name = context.GetType().Name;

@@ -41,7 +41,8 @@ internal sealed class DatabaseRows(OutboxDatabase database) : IMessageRows
             var code = columnOf(nameof(OutboxMessage.ErrorCode));
             var since = columnOf(nameof(OutboxMessage.Since));
             var dueAt = columnOf(nameof(OutboxMessage.DueAt));
-            return $"SELECT COUNT(*), COUNT({code}), MIN({since}), MIN({dueAt}) FROM {table}";
+            var isMessage = $"{columnOf(nameof(OutboxMessage.TypeNumber))} <> {MessageType.StoreBinding:D}";
+            return $"SELECT COUNT(*), COUNT({code}), MIN({since}), MIN({dueAt}) FROM {table} WHERE {isMessage}";
         }
     }
 

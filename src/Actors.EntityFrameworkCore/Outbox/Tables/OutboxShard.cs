@@ -19,6 +19,7 @@ internal sealed partial class OutboxShard
         Database = database;
         Place = new RelayDatabase(database);
         Table = new OutboxTable(database, memory);
+        Binding = new StoreBinding(database, logger);
         Handover = new Handover(database, memory, Queue);
     }
 
@@ -28,6 +29,8 @@ internal sealed partial class OutboxShard
 
     internal OutboxTable Table { get; }
 
+    internal StoreBinding Binding { get; }
+
     internal TargetQueue Queue { get; } = new();
 
     internal Handover Handover { get; }
@@ -35,8 +38,12 @@ internal sealed partial class OutboxShard
     /// <summary>The latest count that has succeeded.</summary>
     internal OutboxCensus? Census { get; private set; }
 
-    /// <summary>Whether the latest count has failed.</summary>
-    internal bool IsUnreachable { get; private set; }
+    /// <summary>Whether the latest count has failed, or the table belongs to another store.</summary>
+    internal bool IsUnreachable
+    {
+        get => field || Binding.Refusal is not null;
+        private set;
+    }
 
     /// <summary>Whether a count has found a failed message, or this process has stored a failure since.</summary>
     internal bool HasFailures => Census?.Failed > 0 || Volatile.Read(ref _failures) != Volatile.Read(ref _countedFailures);

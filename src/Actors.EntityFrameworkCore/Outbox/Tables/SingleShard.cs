@@ -1,3 +1,4 @@
+using Actors.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
 
@@ -49,5 +50,8 @@ internal sealed class SingleShard : IOutboxShards
     public Task RefreshAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public async Task<OutboxStatus> CheckAsync(CancellationToken cancellationToken)
-        => new(await _shard.Table.CountAsync(cancellationToken).ConfigureAwait(false), Unreachable: 0);
+    {
+        if (_shard.Binding.Refusal is { } refusal) throw new ActorsSetupException(refusal);
+        return new(await _shard.Table.CountAsync(cancellationToken).ConfigureAwait(false), Unreachable: 0);
+    }
 }

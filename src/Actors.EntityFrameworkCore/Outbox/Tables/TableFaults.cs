@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Actors.Hosting;
 
 namespace Actors.EntityFrameworkCore;
 
@@ -14,9 +15,13 @@ internal static class TableFaults
     private static readonly string[] MissingTexts =
         ["no such table", "no such column", "Invalid object name", "Invalid column name", "ORA-00942", "ORA-00904"];
 
-    internal static string Explain(Exception exception) => IsMissing(exception)
-        ? $"{Unusable}The table or one of its columns does not exist. Add a migration and apply it."
-        : $"{Unusable}The exception has the cause. The outbox keeps trying.";
+    internal static string Explain(Exception exception) => exception switch
+    {
+        _ when IsMissing(exception) => $"{Unusable}The table or one of its columns does not exist. Add a migration and apply it.",
+        ActorsSetupException => exception.Message,
+        ActorsException => "Actors has not answered, so no messages are delivered. The outbox keeps trying.",
+        _ => $"{Unusable}The exception has the cause. The outbox keeps trying.",
+    };
 
     private static bool IsMissing(Exception? exception) => exception switch
     {
