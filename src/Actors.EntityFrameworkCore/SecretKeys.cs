@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Actors.Hosting;
 using Actors.Storage;
 using Microsoft.Extensions.Configuration;
@@ -6,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Actors.EntityFrameworkCore;
 
 /// <summary>The keys with which a process encrypts the secrets in its own database.</summary>
-internal sealed class SecretKeys(IServiceProvider services)
+internal sealed partial class SecretKeys(IServiceProvider services)
 {
     internal const string Setting = "Actors:Storage:SecretKeys";
 
@@ -16,6 +17,10 @@ internal sealed class SecretKeys(IServiceProvider services)
 
     /// <exception cref="ActorsSetupException">A key is invalid.</exception>
     internal void RequireValid() => _ = _cipher.Value;
+
+    /// <summary>Whether to call <see cref="Encrypt"/> for a value. A text in it that only quotes the mark needs no key.</summary>
+    internal bool Covers(string json)
+        => json.Contains(TextCipher.Mark, StringComparison.Ordinal) && (_cipher.Value.HasKeys || MarkAsMember().IsMatch(json));
 
     /// <summary>Returns null if this process has no key, and needs none.</summary>
     /// <param name="name">The text can be read only under this name.</param>
@@ -47,6 +52,9 @@ internal sealed class SecretKeys(IServiceProvider services)
             $"{Setting} is invalid. Give each key a setting of its own, such as {Setting}:0, with 32 bytes in base64. "
             + "Use the keys of the silos.");
     }
+
+    [GeneratedRegex(@"(?<!\\)""\$actors-secret""\s*:")]
+    private static partial Regex MarkAsMember();
 
     private static bool IsKey(string text) => Convert.TryFromBase64String(text, new byte[KeyLength], out var length) && length == KeyLength;
 }

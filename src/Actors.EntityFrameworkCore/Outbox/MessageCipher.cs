@@ -15,7 +15,7 @@ internal sealed class MessageCipher(SecretKeys keys)
     /// <exception cref="ActorsSetupException">The message has a secret, and this is a deployment without a key.</exception>
     internal void Encrypt(OutboxMessage message)
     {
-        if (!message.Body.Contains(TextCipher.Mark, StringComparison.Ordinal)) return;
+        if (!keys.Covers(message.JobInput ?? message.Body)) return;
 
         if (EncryptFor(message, message.Id) is { } encrypted) message.StoreEncrypted(encrypted);
     }

@@ -12,8 +12,8 @@ internal static class ReceiptCipher
     /// <exception cref="ActorsSetupException">The result has a secret, and this is a deployment without a key.</exception>
     internal static string Encrypt(DbContext context, string id, string json)
     {
-        if (!json.Contains(TextCipher.Mark, StringComparison.Ordinal)) return json;
-        return FindKeys(context)?.Encrypt(Encoding.UTF8.GetBytes(id), json, "The result of ExecuteOnceAsync") ?? json;
+        if (FindKeys(context) is not { } keys || !keys.Covers(json)) return json;
+        return keys.Encrypt(Encoding.UTF8.GetBytes(id), json, "The result of ExecuteOnceAsync") ?? json;
     }
 
     /// <exception cref="ActorsSetupException">This process lacks the key.</exception>

@@ -10,6 +10,8 @@ namespace Actors.Manual.Tests.Samples;
 [SecondTier, Collection(LongestFirst.Mark + nameof(OrdersTests))]
 public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<OrdersTests.Postgres>
 {
+    private const string Messages = "actors_outbox where target <> 'store'";
+
     [Fact]
     public void The_page_starts_a_saga_with_at_most_15_lines()
     {
@@ -38,13 +40,13 @@ public sealed class OrdersTests(OrdersTests.Postgres postgres) : IClassFixture<O
             await block.ExecuteNonQueryAsync();
             await OrderAsync(450, 50, victim);
             victim.Kill();
-            Assert.True(await CountAsync("orders", "actors_outbox") >= 50);
+            Assert.True(await CountAsync("orders", Messages) >= 50);
         }
 
         await OrderAsync(500, 500, survivor);
 
         await Eventually.ReadAsync(() => CountAsync("orders", "\"Mails\""), mails => mails >= 100, timeout: TimeSpan.FromMinutes(3));
-        await Eventually.ReadAsync(() => CountAsync("orders", "actors_outbox"), left => left == 0, timeout: TimeSpan.FromMinutes(3));
+        await Eventually.ReadAsync(() => CountAsync("orders", Messages), left => left == 0, timeout: TimeSpan.FromMinutes(3));
         Assert.Equal(1000, await CountAsync("orders", "\"Orders\""));
         Assert.Equal(1000, await CountAsync("store", "actors.record where kind = 'saga/fulfil'"));
         Assert.Equal(1000, await CountAsync("store", "actors.event where type = 'saga-started'"));

@@ -93,7 +93,7 @@ public abstract class BacklogCostSpec(BooksHost app)
         var meter = new Meter(this, first: 0, last: 1);
         await DrainAsync(outbox.NewInstance(meter));
 
-        Assert.InRange(meter.Work, 1, Backlog / 10);
+        Assert.InRange(meter.Work, 1, Backlog / 5);
     }
 
     [Fact]

@@ -105,6 +105,21 @@ public sealed class SecretMessageTests(SqliteBooks app)
     }
 
     [Fact]
+    public async Task A_text_that_only_quotes_the_mark_of_secrets_needs_no_key()
+    {
+        const string Quote = """{"$actors-secret": 1}""";
+        using var instance = NewInstance(await CreateDatabaseAsync());
+        await using var books = ActivatorUtilities.CreateInstance<Books>(instance.Services);
+
+        var result = await books.ExecuteOnceAsync(new StepInvocation { IdempotencyKey = "quotes" }, () => Task.FromResult(Quote), Cancel);
+        books.SendCommand("quoted", new Append(Quote));
+        books.Enqueue(new Memo(Quote));
+
+        Assert.Throws<ActorsSetupException>(() => books.Enqueue(new Confirmation(Link)));
+        Assert.Equal((Quote, 2), (result, await books.SaveChangesAsync(Cancel)));
+    }
+
+    [Fact]
     public async Task A_receipt_is_encrypted_and_a_repeat_needs_its_key()
     {
         var database = await CreateDatabaseAsync();

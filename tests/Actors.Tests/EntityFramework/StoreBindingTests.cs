@@ -26,9 +26,11 @@ public sealed class StoreBindingTests(TwoStores stores, SharedPostgres postgres)
     private readonly List<IHost> _instances = [];
     private readonly string _journal = $"{Guid.NewGuid():N}";
 
+    private string Address => $"Data Source={_folder.Combine("books.db")};Pooling=False";
+
     private Action<DbContextOptionsBuilder> Database
     {
-        get => field ??= options => options.UseSqlite($"Data Source={_folder.Combine("books.db")};Pooling=False");
+        get => field ??= options => options.UseSqlite(Address);
         set;
     }
 
@@ -133,6 +135,22 @@ public sealed class StoreBindingTests(TwoStores stores, SharedPostgres postgres)
         await BacklogOutbox.DrainAsync(instance);
 
         Assert.Equal(["a"], await EntriesAsync(stores.First));
+    }
+
+    [Fact]
+    public async Task A_table_of_an_earlier_release_with_the_applications_conventions_is_bound()
+    {
+        await using var created = new AuditedBooks(new DbContextOptionsBuilder().UseSqlite(Address).Options);
+        await created.Database.EnsureCreatedAsync(Cancel);
+
+        await StartAuditedAsync(stores.First);
+
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => StartAuditedAsync(stores.Second));
+        Assert.Contains(Path.Combine("first", "actors.db"), refusal.Message, StringComparison.Ordinal);
+
+        Task StartAuditedAsync(ActorsTestHost silo) => Build(
+            silo, isTest: false, services => services.AddDbContext<AuditedBooks>(Database).AddActorsOutbox<AuditedBooks>())
+            .StartAsync(Cancel);
     }
 
     [Fact]
@@ -287,6 +305,19 @@ public sealed class StoreBindingTests(TwoStores stores, SharedPostgres postgres)
 
         public override Task ConnectionClosedAsync(DbConnection connection, ConnectionEndEventData eventData)
             => Interlocked.Exchange(ref _act, null)?.Invoke() ?? Task.CompletedTask;
+    }
+
+    /// <summary>It lacks the column for metadata, has a required one of its own, encodes its texts, and saves only in a request.</summary>
+    private sealed class AuditedBooks(DbContextOptions options) : DbContext(options)
+    {
+        public override Task<int> SaveChangesAsync(bool acceptAllChangesOnSuccess, CancellationToken cancellationToken = default)
+            => throw new InvalidOperationException("No user is signed in.");
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+            => modelBuilder.AddActorsOutbox().Entity<OutboxMessage>().Property<string>("CreatedBy").IsRequired();
+
+        protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
+            => configurationBuilder.Properties<string>().HaveConversion<byte[]>();
     }
 
     private sealed class TwoTenants : IOutboxTenants

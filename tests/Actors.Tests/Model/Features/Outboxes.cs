@@ -29,8 +29,16 @@ internal sealed class Outboxes : Feature
         await using var books = NewContext();
         await using var transaction = await books.Database.BeginTransactionAsync();
         string[] tokens = [World.NewName("outbox"), World.NewName("outbox")];
-        foreach (var token in tokens) books.SendCommand(account.Id, new FirstBuild.Deposit(token, 100, FirstBuild.Level.Gold));
-        await books.SaveChangesAsync();
+        Send(tokens[0]);
+        if (choice % 3 == 0)
+        {
+            await books.SaveWithMessagesAsync(() => Send(tokens[1]));
+        }
+        else
+        {
+            Send(tokens[1]);
+            await books.SaveChangesAsync();
+        }
 
         var commits = choice % 4 > 0;
         foreach (var token in tokens)
@@ -42,6 +50,8 @@ internal sealed class Outboxes : Feature
         }
 
         if (commits) await transaction.CommitAsync();
+
+        void Send(string token) => books.SendCommand(account.Id, new FirstBuild.Deposit(token, 100, FirstBuild.Level.Gold));
     }
 
     internal override async Task<bool> RepairAsync()
