@@ -130,7 +130,7 @@ internal sealed class DbContextOutbox : IDisposable
         courier.FailureStored += () => FailureStored?.Invoke();
         _cipher.RequireValidKeys();
         RunningOutboxes.Add(this);
-        return new OutboxRelay(Shards, courier, _store, RequireUsable, _time, _logger);
+        return new OutboxRelay(Shards, courier, _store, RequireUsable, _time, _logger) { Deadlines = DeadlineClockOf(_services) };
     }
 
     /// <summary>The context of a tenant is checked at its first message.</summary>

@@ -279,6 +279,7 @@ public sealed class StoreBindingTests(TwoStores stores, SharedPostgres postgres)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         if (!isTest) builder.Configuration.AddInMemoryCollection([new(HostDefaults.EnvironmentKey, Environments.Production)]);
+        builder.Services.AddSingleton(new DeadlineClock(new FakeTimeProvider()));
         add(builder.Services.AddSingleton(silo.Client).AddSingleton(silo.Services.GetRequiredService<GrainCalls>()));
         var instance = builder.Build();
         _instances.Add(instance);

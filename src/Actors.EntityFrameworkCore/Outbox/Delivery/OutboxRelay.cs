@@ -15,12 +15,15 @@ internal sealed class OutboxRelay(
     private static readonly TimeSpan LastDeliveries = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a start waits to learn whose table it has.</summary>
-    private static readonly TimeSpan StartCheck = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StartCheck = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan StopPause = TimeSpan.FromMilliseconds(20);
 
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
+
+    /// <summary>A test that moves the host's clock does not move this one.</summary>
+    internal required TimeProvider Deadlines { get; init; }
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -81,7 +84,7 @@ internal sealed class OutboxRelay(
     private async Task RefuseOtherStoreAsync(StoreBinding binding, CancellationToken cancellationToken)
     {
         Task checking = binding.RequireAsync(store, time, cancellationToken);
-        await checking.WaitAsync(StartCheck, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await checking.WaitAsync(StartCheck, Deadlines, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (binding.Refusal is { } refusal) throw new ActorsSetupException(refusal);
     }
 
