@@ -33,9 +33,9 @@ public static class ActorsEndpointRouteBuilderExtensions
     /// /livez and /readyz, and prints <c>Actors is ready</c> when it accepts requests. The health checks need no authentication.
     /// </summary>
     /// <remarks>
-    /// All endpoints of the application, also your own, then refuse host names that are neither this machine's own nor in
-    /// <c>AllowedHosts</c>. They also refuse requests from web pages of other sites, except those of your own that have a CORS policy.
-    /// Call <c>UseCors</c> first. Use <see cref="MapActorsApi"/> to protect only the API.
+    /// While callers need no token, your own endpoints also refuse host names that are neither this machine's own nor in
+    /// <c>AllowedHosts</c>, and requests from web pages of other sites unless they have a CORS policy. So call <c>UseCors</c> and
+    /// <c>UseAuthentication</c> first. Use <see cref="MapActorsApi"/> to protect only the API.
     /// </remarks>
     /// <param name="application">An application with <c>AddActorsServer</c>, or with <c>AddActorsClient</c> and <c>AddActorsHttp</c>.</param>
     /// <example>
@@ -55,15 +55,20 @@ public static class ActorsEndpointRouteBuilderExtensions
     }
 
     /// <summary>Maps everything, and prints nothing.</summary>
-    internal static void MapServer(this WebApplication application)
+    /// <param name="application">The application.</param>
+    /// <param name="configure">Adds the application's own middleware, which sees a request from another site before it is refused.</param>
+    internal static void MapServer(this WebApplication application, Action<WebApplication>? configure = null)
     {
-        application.UseMiddleware<WebPageMiddleware>(WebPageMiddleware.Routes.All).UseMiddleware<UnmatchedMiddleware>();
+        application.UseMiddleware<UnmatchedMiddleware>();
+        application.Services.GetService<MappedApi>()?.Routes |= MappedRoutes.ApiWithoutLogin;
         application.MapActorsApi();
         var others = application.MapGroup("");
         ((IEndpointConventionBuilder)others).Finally(RefuseOtherSites);
         others.MapActorsConsole();
         OpenApiEndpoint.Map(others);
         others.MapHealth();
+        configure?.Invoke(application);
+        application.UseMiddleware<WebPageMiddleware>(WebPageMiddleware.Routes.All);
     }
 
     /// <summary>
@@ -183,6 +188,9 @@ public static class ActorsEndpointRouteBuilderExtensions
     // The middleware belongs to the endpoints of the API, so that it does not affect others.
     private static void Guard(EndpointBuilder endpoint)
     {
+        var services = endpoint.ApplicationServices;
+        var route = OwnLogin.Protects(endpoint.Metadata) ? MappedRoutes.ApiWithLogin : MappedRoutes.ApiWithoutLogin;
+        services.GetRequiredService<MappedApi>().Admit(route, services.GetRequiredService<StartGate>());
         OperationName.Replace(endpoint);
         RequestHeaders.RefuseUnknownQuery(endpoint);
         UnstoredFences.Guard(endpoint);

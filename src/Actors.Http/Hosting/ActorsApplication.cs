@@ -81,8 +81,8 @@ public static class ActorsApplication
             var application = builder.Build();
             await using var disposed = application.ConfigureAwait(false);
             (started, stopping) = (application.Lifetime.ApplicationStarted, application.Lifetime.ApplicationStopping);
-            application.MapActors();
-            configure?.Invoke(application);
+            application.MapServer(configure);
+            ReadyLine.Print(application);
             await StartAsync(application).ConfigureAwait(false);
             await application.WaitForShutdownAsync().ConfigureAwait(false);
             return 0;
@@ -127,7 +127,7 @@ public static class ActorsApplication
         builder.UseActorsUrls();
 
         // The settings are validated before the API is mapped, and what is allowed depends on it.
-        builder.Services.AddSingleton(new MappedApi { IsMapped = true });
+        builder.Services.AddSingleton(new MappedApi { IsMapped = true, Routes = MappedRoutes.ApiWithoutLogin });
         ShutdownDefault.AddTo(builder);
         builder.WebHost.ConfigureKestrel(Limit);
         builder.Services.Configure<SocketTransportOptions>(sockets => sockets.CreateBoundListenSocket = VanishedCallers.Listen);

@@ -59,7 +59,7 @@ internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, M
 {
     internal const string BeyondLoopback =
         "Callers need no token, so everyone on the network could use the API. Use 127.0.0.1, or set Actors:Security:OwnerTokenFile (Actors__Security__OwnerTokenFile). "
-        + "If a proxy or MapActorsApi().RequireAuthorization() authenticates callers, set Actors:Http:AllowUnauthenticated (Actors__Http__AllowUnauthenticated) to true.";
+        + "If a proxy authenticates callers, set Actors:Http:AllowUnauthenticated (Actors__Http__AllowUnauthenticated) to true.";
 
     public ValidateOptionsResult Validate(string? name, ActorsHttpOptions options)
     {
@@ -99,8 +99,8 @@ internal sealed class ActorsHttpOptionsValidator(IConfiguration configuration, M
         var parses = Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri is { AbsolutePath: "/" };
         check.Require(key, url, parses, "Use addresses such as http://127.0.0.1:7400.");
 
-        // In production, ExposureCheck refuses an open API on every address.
-        if (!parses || !api.IsMapped || HostKinds.Of(services) == HostKind.Production) return;
+        // In production, ExposureCheck refuses an open API on every address. LoopbackOnly checks one that may have a login.
+        if (!parses || !api.Routes.HasFlag(MappedRoutes.ApiWithoutLogin) || HostKinds.Of(services) == HostKind.Production) return;
         var isClosed = Loopback.IsName(uri!.Host) || services.ReadUnvalidated<SecurityOptions>().IsOn;
         check.Require(key, url, isClosed || options.AllowUnauthenticated, BeyondLoopback);
     }

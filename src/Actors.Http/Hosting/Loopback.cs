@@ -1,6 +1,7 @@
 using System.Net;
 using Actors.Security;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
@@ -16,15 +17,24 @@ internal static class Loopback
 }
 
 /// <summary>
-/// Refuses to serve the API on addresses other than loopback unless callers need a token, or <see cref="ActorsHttpOptions.AllowUnauthenticated"/> is set. Kestrel's
-/// addresses can be configured in many ways, and all of them lead here before anything is bound.
+/// Refuses to serve the API on addresses other than loopback unless callers need a token or a login, or
+/// <see cref="ActorsHttpOptions.AllowUnauthenticated"/> is set. Kestrel's addresses can be configured in many ways, and all of them lead
+/// here before anything is bound.
 /// </summary>
-internal sealed class LoopbackOnly(IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, MappedApi api)
+internal sealed class LoopbackOnly(
+    IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, MappedApi api, EndpointDataSource endpoints)
     : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     /// <summary>Selects the forbidden addresses. Access to pipes and Unix sockets is controlled by the file system.</summary>
     public bool CanBind(EndPoint endpoint)
-        => api.IsMapped && !http.Value.AllowUnauthenticated && !security.Value.IsOn && endpoint is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address);
+    {
+        if (!api.IsMapped || http.Value.AllowUnauthenticated || security.Value.IsOn) return false;
+        if (endpoint is not IPEndPoint { Address: var address } || IPAddress.IsLoopback(address)) return false;
+
+        // Building the endpoints shows which of them have a login.
+        _ = endpoints.Endpoints;
+        return api.Routes.HasFlag(MappedRoutes.ApiWithoutLogin) || !api.Routes.HasFlag(MappedRoutes.ApiWithLogin);
+    }
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
         => throw new OptionsValidationException(

@@ -32,17 +32,27 @@ internal sealed class WebPageMiddleware(
         /// <summary>Those of Actors. A CORS policy must name the origin: one for any origin is meant for public data.</summary>
         Ours,
 
-        /// <summary>All of the application. One that has a CORS policy is left to it.</summary>
+        /// <summary>All of the application, while callers need no token. One that has a CORS policy is left to it.</summary>
         All,
     }
 
     public async Task InvokeAsync(HttpContext context)
     {
-        var host = context.Request.Host.Host;
-        var refusal = IsOtherSite(context.Request) && !await IsAllowedByPolicyAsync(context).ConfigureAwait(false) ? OtherSite
-            : _anyHost || host.Length == 0 || Loopback.IsName(host) ? null
-            : OtherHost(host);
+        var refusal = await FindRefusalAsync(context).ConfigureAwait(false);
         await (refusal is null ? next(context) : Problems.WriteAsync(context, refusal)).ConfigureAwait(false);
+    }
+
+    private async ValueTask<Refusal?> FindRefusalAsync(HttpContext context)
+    {
+        // A page has no token, so an application that demands them protects its own routes as any other does.
+        if (routes == Routes.All && security.Value.IsOn) return null;
+        if (IsOtherSite(context.Request) && !await IsAllowedByPolicyAsync(context).ConfigureAwait(false)) return OtherSite;
+
+        var host = context.Request.Host.Host;
+        if (_anyHost || host.Length == 0 || Loopback.IsName(host)) return null;
+
+        // A page under another name has no cookie of the login either.
+        return OwnLogin.Protects(context.GetEndpoint()?.Metadata ?? EndpointMetadataCollection.Empty) ? null : OtherHost(host);
     }
 
     private static Refusal OtherSite => new(

@@ -10,9 +10,9 @@ namespace Microsoft.AspNetCore.Builder;
 public static class ActorsRightEndpointConventionBuilderExtensions
 {
     /// <summary>
-    /// Checks the callers of an endpoint as the API does: 401 without a valid token, and 403 without this right. If the API needs no
-    /// token, neither does the endpoint. As in the API, requests from pages of other sites are refused, and exceptions become problem
-    /// documents.
+    /// Checks the callers of an endpoint as the API does: 401 without a valid token, and 403 without this right. Outside Development,
+    /// the application starts only if callers have rights, or a proxy authenticates them. As in the API, requests from pages of other
+    /// sites are refused, and exceptions become problem documents.
     /// </summary>
     /// <param name="builder">An endpoint, or a group of them.</param>
     /// <param name="right">A right as a token has it. Its names can have parameters of the route, in braces.</param>
@@ -47,20 +47,13 @@ public static class ActorsRightEndpointConventionBuilderExtensions
             throw new ActorsSetupException("RequireActorsRight has no services. Call builder.AddActorsServer() or AddActorsHttp().");
         }
 
-        RequireAuthentication(endpoint.ApplicationServices);
+        var services = endpoint.ApplicationServices;
+        services.GetRequiredService<MappedApi>().Admit(MappedRoutes.OwnWithRight, services.GetRequiredService<StartGate>());
         var route = (endpoint as RouteEndpointBuilder)?.RoutePattern;
         if (required.Parameters.FirstOrDefault(name => route?.GetParameter(name) is null) is { } unknown)
         {
             throw new ActorsSetupException(
                 $"RequireActorsRight names '{{{unknown}}}', but the route '{route?.RawText}' has no such parameter. Use one that it has.");
         }
-    }
-
-    private static void RequireAuthentication(IServiceProvider services)
-    {
-        var api = services.GetRequiredService<MappedApi>();
-        if (api.IsMapped) return;
-        api.HasRoutesWithRights = true;
-        services.GetRequiredService<StartGate>().CheckLateChange();
     }
 }
