@@ -66,8 +66,12 @@ internal static class PostgresSchema
         alter table actors.record add column if not exists ready_at timestamptz, add column if not exists lane text collate "C";
         drop index if exists actors.record_tags;
         {UnlistedTags.CreateFunction}
-        {RecordIndexes.CreateIfSmall}
+        {RecordIndexes.CreateIfSmall(RecordIndexes.OfJobs)}
         {VacuumEarlier}
+        """,
+        $"""
+        {PostgresOwners.CreateFunction}
+        {RecordIndexes.CreateIfSmall([PostgresOwners.Index])}
         """,
     ];
 

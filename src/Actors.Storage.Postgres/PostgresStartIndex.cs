@@ -8,20 +8,21 @@ namespace Actors.Storage.Postgres;
 internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
 {
     private const string Ranges = "from unnest($1) k (name) cross join unnest($2) s (name) cross join lateral";
-    private static readonly string Range =
-        $"select kind, key, start from actors.record where {StartQuery.IsIndexed} and kind = k.name and status = s.name";
+    private const string InRange = "kind = k.name and status = s.name";
 
     public async Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
     {
         var (entries, order) = Entries(query);
         var kinds = await KindsAsync(query, cancellationToken).ConfigureAwait(false);
+        var wanted = query.Order == RecordOrder.ByKey ? ViewerPlan.All : query.Records.Limit;
+        var viewerLeads = await ViewerLeadsAsync(query, kinds, wanted, cancellationToken).ConfigureAwait(false);
         var reading = PostgresPages.ReadAsync(
             source, PostgresPages.PlanInIndexOrder, query.Records.Share, Compose, Read, cancellationToken);
         return RecordPage.Take(await reading.ConfigureAwait(false), query.Records);
 
         NpgsqlBatchCommand Compose(bool filters)
         {
-            var range = Range + OwnedRows.And(filters, "record");
+            var range = Range(query, viewerLeads, "$10") + OwnedRows.And(filters, "record");
             var rows =
                 $"""
                 select {PostgresPages.Columns}, e.start from (select e.* {Ranges} ({range} and {entries}) e order by {order} limit $7) e
@@ -37,7 +38,8 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
                 Sql.Texts([query.After?.Key.Kind, query.After?.Key.Key]),
                 Sql.Long(query.Records.Limit),
                 Sql.Long(query.Records.BytesMax ?? long.MaxValue),
-                Sql.Long(query.AfterStart));
+                Sql.Long(query.AfterStart),
+                Sql.Text(query.Records.Viewer ?? ""));
         }
 
         static StoredRecord Read(NpgsqlDataReader row) => PostgresPages.Record(row) with { Start = row.GetInt64(8) };
@@ -46,6 +48,8 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
     public async Task<long> CountAsync(StartQuery query, CancellationToken cancellationToken)
     {
         var kinds = await KindsAsync(query, cancellationToken).ConfigureAwait(false);
+        var wanted = query.Records.CountMax ?? ViewerPlan.All;
+        var range = Range(query, await ViewerLeadsAsync(query, kinds, wanted, cancellationToken).ConfigureAwait(false), "$6");
         var counting = PostgresPages.ReadAsync(
             source, PostgresPages.PlanInIndexOrder, query.Records.Share, Compose, row => row.GetInt64(0), cancellationToken);
         return (await counting.ConfigureAwait(false))[0];
@@ -53,13 +57,14 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
         NpgsqlBatchCommand Compose(bool filters) => Sql.Command(
             $"""
             select count(*) from (select 1 {Ranges} (
-                {Range}{OwnedRows.And(filters, "record")} and start between $3 and $4 order by start limit $5) e limit $5) found
+                {range}{OwnedRows.And(filters, "record")} and start between $3 and $4 order by start limit $5) e limit $5) found
             """,
             Sql.Texts(kinds),
             Sql.Texts([.. query.Statuses]),
             Sql.Long(query.First),
             Sql.Long(query.Last),
-            Sql.Long(query.Records.CountMax ?? long.MaxValue));
+            Sql.Long(query.Records.CountMax ?? long.MaxValue),
+            Sql.Text(query.Records.Viewer ?? ""));
     }
 
     // It waits for no row, so it cannot deadlock with a batch.
@@ -77,6 +82,46 @@ internal sealed class PostgresStartIndex(GuardedSource source) : IStartIndex
             Sql.Texts([.. records.Select(record => record.Key.Key)]),
             Sql.Longs([.. records.Select(record => record.Version)]),
             Sql.Longs([.. records.Select(record => record.Start)])));
+
+    /// <summary>Selects the visible rows of one kind and status.</summary>
+    private static string Range(StartQuery query, bool viewerLeads, string viewer)
+    {
+        var isVisible = query.Records.Viewer is null ? "" : $" and {viewer} = any (tags)";
+        if (!viewerLeads) return $"select kind, key, start from actors.record where {StartQuery.IsIndexed} and {InRange}{isVisible}";
+        return
+            $"""
+            select kind, key, start from (
+                select r.* from actors.record_tag t
+                cross join lateral (select * from actors.record r where r.kind = t.kind and r.key = t.key limit 1) r
+                where t.tag = {viewer} and t.kind = k.name) record
+            where {InRange}{isVisible}
+            """;
+    }
+
+    private async Task<bool> ViewerLeadsAsync(StartQuery query, string[] kinds, int wanted, CancellationToken cancellationToken)
+    {
+        if (query.Records.Viewer is not { } viewer) return false;
+
+        var (rest, end) = query.Order == RecordOrder.NewestFirst
+            ? ("(start, key) <= ($3, $4) and start >= $5 order by start desc, key desc", query.First)
+            : ("(start, key) >= ($3, $4) and start <= $5 order by start, key", query.Last);
+        var candidates = $"select tags from actors.record where {StartQuery.IsIndexed} and {InRange} and {rest}";
+        var suffices = ViewerPlan.Suffices(candidates, "$6 = any (r.tags)", "$7", "$8");
+        return await ViewerPlan.ViewerLeadsAsync(
+            budget => PostgresListing.CountAsync(source, query.Visible(budget), hasTagTable: true, cancellationToken),
+            budget => PostgresListing.AskAsync(source, () => Probe(budget), cancellationToken)).ConfigureAwait(false);
+
+        NpgsqlBatchCommand Probe(int budget) => Sql.Command(
+            $"select not exists (select {Ranges} ({suffices}) probe (suffices) where not suffices)",
+            Sql.Texts(kinds),
+            Sql.Texts([.. query.Statuses]),
+            Sql.Long(query.Seek.Start),
+            Sql.Text(query.Seek.Key),
+            Sql.Long(end),
+            Sql.Text(viewer),
+            Sql.Long(budget),
+            Sql.Long(wanted));
+    }
 
     /// <summary>Returns which entries of a range can be on the page, and the order of the page.</summary>
     private static (string Entries, string Order) Entries(StartQuery query)

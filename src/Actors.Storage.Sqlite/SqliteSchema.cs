@@ -47,6 +47,7 @@ internal static class SqliteSchema
         create index record_ready on record (kind, ready_at, key, lane) where ready_at is not null;
         create index record_lane on record (kind, lane, ready_at, key) where lane is not null;
         """,
+        $"create index if not exists record_unowned on record (kind, key) where {SqliteOwners.IsUnowned("record")}",
     ];
 
     // Not a step: files of one number exist with and without it.
@@ -59,7 +60,12 @@ internal static class SqliteSchema
     internal static int Latest => Steps.Length;
 
     /// <summary>Returns the id of the database.</summary>
-    internal static string Migrate(SqliteSession session, string path, SlotRange slots) => session.Transaction(() =>
+    internal static string Migrate(SqliteSession session, string path, SlotRange slots)
+    {
+        return RunSteps(session, path, slots);
+    }
+
+    private static string RunSteps(SqliteSession session, string path, SlotRange slots) => session.Transaction(() =>
     {
         var encoding = (string)session.Scalar("pragma encoding")!;
         if (encoding != "UTF-8") throw new ActorsSetupException($"The file '{path}' has the encoding {encoding}, but UTF-8 is required. Use another file.");

@@ -5,8 +5,15 @@ namespace Actors.Storage.Sqlite;
 /// </summary>
 internal sealed class SqliteStartIndex(SqliteThread lister, SqliteThread writer) : IStartIndex
 {
-    private static readonly string Range =
-        $"from record indexed by record_start where {StartQuery.IsIndexed} and kind = $1 and status = $2";
+    // The viewer is $6 in every statement.
+    private const string OfViewer =
+        """
+        from (select r.key, r.start from record_tag t cross join record r on r.kind = t.kind and r.key = t.key
+            where t.tag = $6 and t.kind = $1 and +r.status = $2) where true
+        """;
+
+    private static readonly string Indexed =
+        $"from record r indexed by record_start where {StartQuery.IsIndexed} and kind = $1 and status = $2";
 
     public Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
         => lister.RunAsync(session => session.Snapshot(() => List(session, query)), cancellationToken);
@@ -25,21 +32,48 @@ internal sealed class SqliteStartIndex(SqliteThread lister, SqliteThread writer)
 
     private static RecordPage List(SqliteSession session, StartQuery query)
     {
-        var entries = Ranges(session, query).SelectMany(range => Entries(session, query, range.Kind, range.Status));
+        var source = ChooseSource(session, query, query.Order == RecordOrder.ByKey ? ViewerPlan.All : query.Records.Limit);
+        var entries = Ranges(session, query).SelectMany(range => Entries(session, query, source, range.Kind, range.Status));
         var first = entries.Order<RecordPosition>(query.Order).Take(query.Records.Limit);
         return RecordPage.Take(first.Select(entry => Read(session, entry)), query.Records);
     }
 
     private static long Count(SqliteSession session, StartQuery query)
     {
-        var sql = $"select count(*) from (select 1 {Range} and start between $3 and $4 limit $5)";
+        var source = ChooseSource(session, query, query.Records.CountMax ?? ViewerPlan.All);
+        var sql = $"select count(*) from (select 1 {source} and start between $3 and $4 limit $5)";
         long count = 0;
         foreach (var (kind, status) in Ranges(session, query))
         {
-            count += (long)session.Scalar(sql, kind, status, query.First, query.Last, (query.Records.CountMax ?? long.MaxValue) - count)!;
+            var left = (query.Records.CountMax ?? long.MaxValue) - count;
+            count += (long)session.Scalar(sql, kind, status, query.First, query.Last, left, query.Records.Viewer)!;
         }
 
         return count;
+    }
+
+    /// <summary>Returns where to read the rows of one kind and status.</summary>
+    private static string ChooseSource(SqliteSession session, StartQuery query, int wanted)
+    {
+        if (query.Records.Viewer is null) return Indexed;
+
+        var isVisible = SqliteOwners.HasTag("$6");
+        var probe = ViewerPlan.Suffices($"select tags {Indexed} and {ConditionOf(query)}", isVisible, "$7", "$8");
+        var viewerLeads = ViewerPlan.ViewerLeads(
+            budget => SqliteListing.CountVisible(session, query.Visible(budget)),
+            budget => Ranges(session, query).All(
+                range => session.Scalar(probe, [.. ArgumentsOf(query, range.Kind, range.Status), budget, wanted]) is 1L));
+        return viewerLeads ? OfViewer : $"{Indexed} and {isVisible}";
+    }
+
+    private static string ConditionOf(StartQuery query) => query.Order == RecordOrder.NewestFirst
+        ? "(start, key) <= ($3, $4) and start >= $5 order by start desc, key desc"
+        : "(start, key) >= ($3, $4) and start <= $5 order by start, key";
+
+    private static object?[] ArgumentsOf(StartQuery query, string kind, string status)
+    {
+        var end = query.Order == RecordOrder.NewestFirst ? query.First : query.Last;
+        return [kind, status, query.Seek.Start, query.Seek.Key, end, query.Records.Viewer];
     }
 
     private static IEnumerable<(string Kind, string Status)> Ranges(SqliteSession session, StartQuery query)
@@ -48,13 +82,10 @@ internal sealed class SqliteStartIndex(SqliteThread lister, SqliteThread writer)
         return kinds.SelectMany(kind => query.Statuses.Select(status => (kind, status)));
     }
 
-    private static List<RecordPosition> Entries(SqliteSession session, StartQuery query, string kind, string status)
+    private static List<RecordPosition> Entries(SqliteSession session, StartQuery query, string source, string kind, string status)
     {
         var isByKey = query.Order == RecordOrder.ByKey;
-        var (condition, end) = query.Order == RecordOrder.NewestFirst
-            ? ("(start, key) <= ($3, $4) and start >= $5 order by start desc, key desc", query.First)
-            : ("(start, key) >= ($3, $4) and start <= $5 order by start, key", query.Last);
-        using var row = session.Query($"select start, key {Range} and {condition}", kind, status, query.Seek.Start, query.Seek.Key, end);
+        using var row = session.Query($"select start, key {source} and {ConditionOf(query)}", ArgumentsOf(query, kind, status));
         var entries = new List<RecordPosition>();
         while ((isByKey || entries.Count < query.Records.Limit) && row.Read())
         {

@@ -3,11 +3,12 @@ using System.Text;
 namespace Actors.Storage;
 
 /// <summary>The conditions of a listing in the SQL that both drivers share, with their arguments $1, $2, ...</summary>
-internal sealed class ListConditions
+/// <param name="arguments">Those of the other parts of the statement, if it has any.</param>
+internal sealed class ListConditions(List<object>? arguments = null)
 {
     private readonly StringBuilder _text = new();
 
-    internal List<object> Arguments { get; } = [];
+    internal List<object> Arguments { get; } = arguments ?? [];
 
     /// <summary>Adds all conditions but the tag. Records have the alias <c>r</c>; keys are compared in <paramref name="table"/>.</summary>
     internal void Match(RecordQuery query, string table)

@@ -19,7 +19,7 @@ internal sealed record RecordQuery
 
     public string? Tag { get; init; }
 
-    /// <summary>The tag of a tenant. Records that have only other tenants' tags are left out. Null: none is left out.</summary>
+    /// <summary>The tag of a tenant. Only records with it are selected, and entities without any tenant's. Null: all are.</summary>
     internal string? Viewer { get; init; }
 
     /// <summary>Returns only records after this one; null starts at the first.</summary>

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Actors.Storage;
 
 /// <summary>Selects sagas from the index of start times.</summary>
-/// <param name="Records">The kinds, the limits, and the record to continue after. Its prefix, status and tag are ignored.</param>
+/// <param name="Records">The kinds, the viewer, the limits, and where to continue. Its prefix, status and tag are ignored.</param>
 /// <param name="Statuses">The statuses. Each is a range of the index, for each kind.</param>
 /// <param name="Order">The order.</param>
 internal sealed record StartQuery(RecordQuery Records, ImmutableArray<string> Statuses, RecordOrder Order)
@@ -37,12 +37,16 @@ internal sealed record StartQuery(RecordQuery Records, ImmutableArray<string> St
         }
     }
 
+    /// <summary>The query for the viewer's rows of these kinds.</summary>
+    internal RecordQuery Visible(int budget) => ViewerPlan.Visible(Records with { KeyPrefix = "" }, budget);
+
     internal StartQuery Continue(RecordPosition after)
         => this with { Records = Records with { After = after.Key }, AfterStart = after.Start };
 
     internal bool Matches(StoredRecord record)
         => Records.HasKind(record.Key.Kind)
             && Statuses.Contains(record.Status)
+            && (Records.Viewer is null || record.Tags.Contains(Records.Viewer))
             && record.Start >= First
             && record.Start <= Last
             && IsAfterCursor(record.Position);

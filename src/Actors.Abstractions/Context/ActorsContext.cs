@@ -60,8 +60,13 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
         }
     }
 
+    /// <summary>Whose records this context reaches: a tenant's, or <see cref="Tenants.Nobody"/>'s. Null if it is unrestricted.</summary>
+    internal string? Caller => IsOfNobody ? Tenants.Nobody : Tenant;
+
     /// <summary>Whether a value is the tenant, or describes it.</summary>
-    internal bool MentionsTenant => Keys.Any(Tenants.IsMentionedIn);
+    internal bool MentionsTenant => !IsOfNobody && Keys.Any(Tenants.IsMentionedIn);
+
+    private bool IsOfNobody => _values.GetValueOrDefault(Tenants.Name) == Tenants.Nobody;
 
     /// <inheritdoc/>
     public IEnumerable<string> Keys => _values.Keys;
@@ -85,7 +90,10 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
 
     /// <summary>Declares the tenant of <see cref="Current"/>, until the result is disposed or the calling async method ends.</summary>
     /// <remarks>The tenant is the value with the name "tenant". Calls then cannot reach the records of other tenants.</remarks>
-    /// <param name="tenant">1 to 93 characters without '/', or null for no tenant. Case matters.</param>
+    /// <param name="tenant">
+    /// 1 to 93 characters without '/'. Case matters. With null, the value is empty, and calls reach no tenant's records. To reach those
+    /// of all tenants, call <see cref="Leave"/>.
+    /// </param>
     /// <exception cref="ArgumentException">The id is invalid, or the context would have more than 8 values or 1,024 bytes.</exception>
     public static IDisposable SetTenant(string? tenant) => Set(Tenants.Name, tenant);
 
@@ -103,7 +111,7 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
 
         var next = current.With(name, value);
         var looksLikeTenant = value is not null && Tenants.IsMentionedIn(name);
-        if (!looksLikeTenant || current.ContainsKey(Tenants.Name)) return next.EnterScope();
+        if (!looksLikeTenant || current.GetValueOrDefault(Tenants.Name) is { Length: > 0 }) return next.EnterScope();
         throw new ArgumentException(
             $"'{name}' looks like a tenant, but the context has none, so tenants would share their records. If it is the tenant, call "
             + "ActorsContext.SetTenant instead. If it describes the tenant, call SetTenant first. Otherwise use a name without 'tenant'.");
@@ -144,6 +152,9 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     /// <summary>Returns the values as a JSON object.</summary>
     public override string ToString() => JsonSerializer.Serialize(_values, ContextJson.Default.ImmutableSortedDictionaryStringString);
 
+    /// <summary>Returns a context that has only this <see cref="Caller"/>.</summary>
+    internal static ActorsContext OfCaller(string? caller) => Empty.With(Tenants.Name, caller);
+
     /// <summary>Makes this the context of everything that the calling async method does from now on.</summary>
     internal void Enter() => Store(Count == 0 ? null : ToString());
 
@@ -164,6 +175,9 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
             throw new ArgumentException($"Invalid name of a context value. Use 1 to {NameLengthMax} letters, digits, '-', '_' and '.'.");
         }
 
+        // Removing a tenant that is not there must not make the context unrestricted.
+        if (name == Tenants.Name && value is null && IsOfNobody) return this;
+
         var values = value is null ? _values.Remove(name) : _values.SetItem(name, value);
         var bytes = values.Sum(entry => entry.Key.Length + (long)Encoding.UTF8.GetByteCount(entry.Value));
         if (values.Count <= ValuesMax && bytes <= BytesMax) return new ActorsContext(values);
@@ -178,7 +192,7 @@ public sealed class ActorsContext : IReadOnlyDictionary<string, string>, IEquata
     {
         var isSame = tenant is not null && tenant == Tenant;
         var kept = isSame ? this : new ActorsContext(_values.RemoveRange(Keys.Where(Tenants.IsMentionedIn)));
-        if (tenant is null || Tenants.IsValid(tenant)) return kept.With(Tenants.Name, tenant);
+        if (tenant is null || Tenants.IsValid(tenant)) return kept.With(Tenants.Name, tenant ?? Tenants.Nobody);
         throw new ArgumentException(
             $"Invalid tenant. Use 1 to {Names.TagLengthMax - Tenants.TagPrefix.Length} characters without '/' and control characters, "
             + "or null for no tenant.");

@@ -9,9 +9,11 @@ internal static class ScopedKeys
 {
     private const string Marker = "~" + Tenants.TagPrefix;
 
-    /// <summary>A key that leaves no room for the tenant is replaced by its hash.</summary>
+    /// <summary>A key that leaves no room for the tenant is replaced by its hash. A caller without a tenant has the bare key.</summary>
     internal static string IdOf(string key, string tenant)
     {
+        if (tenant == Tenants.Nobody) return key;
+
         var id = PrefixOf(key) + tenant;
         if (Encoding.UTF8.GetByteCount(id) <= KeyRules.KeyBytesMax) return id;
         return PrefixOf(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))) + tenant;

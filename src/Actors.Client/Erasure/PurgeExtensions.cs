@@ -125,7 +125,9 @@ public static class PurgeExtensions
         if ((PurgeRules.ValidateRequestId(id) ?? PurgeRules.Validate(request)) is { } wrong) throw new ActorsException(wrong);
 
         // The same id with another target, or from another tenant, is another purge.
-        var name = $"{id}\0{ActorsJson.WriteRequest(what)}{Tenants.Current}";
+        // No tenant's id has a slash.
+        var caller = Tenants.Current == Tenants.Nobody ? "/" : Tenants.Current;
+        var name = $"{id}\0{ActorsJson.WriteRequest(what)}{caller}";
         var key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 16);
         while (true)
         {

@@ -62,7 +62,7 @@ internal sealed class Observers<T>(TimeProvider time)
 
     private async Task RunAsync(IObservedRecord<T> record, Audience audience)
     {
-        ActorsContext.Empty.WithTenant(audience.Key.Tenant).Enter();
+        ActorsContext.OfCaller(audience.Key.Tenant).Enter();
         var poller = new RecordPoller<T>(record, _recoveries, time);
         try
         {

@@ -36,17 +36,21 @@ internal static class WorkRows
 
     internal static string TagOfUser(string tag) => $"tag:{tag}";
 
+    /// <summary>Returns the <see cref="RecordQuery.Viewer"/> of the running code, for a list by a tag or by none.</summary>
+    internal static string? ViewerOf(string? listedTag) => Tenants.ViewerOf(Tenants.Current, listedTag) is { } tag ? TagOfUser(tag) : null;
+
     /// <summary>Returns a start time as the index has it.</summary>
     internal static long SortKeyOf(DateTimeOffset startedAt) => Math.Max(startedAt.UtcTicks, StartQuery.Unknown + 1);
 
-    /// <summary>Returns the kinds that have sagas, in order; null if all do.</summary>
+    /// <summary>Returns the kinds in which the caller can see sagas, in order; null if all do.</summary>
     /// <param name="store">The store.</param>
     /// <param name="classes">The names of the saga classes. One can be that of an earlier job.</param>
+    /// <param name="viewer">The <see cref="ViewerOf"/> the list.</param>
     /// <param name="cancellationToken">Ends the reads.</param>
     internal static async Task<List<string>?> FindSagaKindsAsync(
-        StoreListings store, IEnumerable<string> classes, CancellationToken cancellationToken)
+        StoreListings store, IEnumerable<string> classes, string? viewer, CancellationToken cancellationToken)
     {
-        var firsts = await FindFirstRowsAsync(store, tag: null, cancellationToken);
+        var firsts = await FindFirstRowsAsync(store, viewer, cancellationToken);
         var ofClasses = classes.Select(SagaKeys.Kind).ToHashSet();
         var ofSagas = firsts.FindAll(first => IsSaga(first) || ofClasses.Contains(first.Key.Kind));
         return ofSagas.Count == firsts.Count ? null : ofSagas.ConvertAll(first => first.Key.Kind);

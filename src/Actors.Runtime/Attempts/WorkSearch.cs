@@ -6,7 +6,7 @@ using Actors.Upgrades;
 namespace Actors.Attempts;
 
 /// <summary>The conditions of a list of sagas or jobs that an index can have.</summary>
-/// <param name="Query">The kinds, the prefix, one tag, and the size of a page.</param>
+/// <param name="Query">The kinds, the prefix, one tag, the viewer, and the size of a page.</param>
 /// <param name="Statuses">The statuses of the rows.</param>
 internal sealed record WorkQuery(RecordQuery Query, ImmutableArray<string> Statuses)
 {
@@ -37,7 +37,7 @@ internal sealed class WorkSearch(StoreListings store, WorkQuery request, Cancell
 
     private RecordQuery Query => request.Query;
 
-    private RecordQuery Kinds => new() { Kind = Query.Kind, KindIsPrefix = Query.KindIsPrefix };
+    private RecordQuery Kinds => new() { Kind = Query.Kind, KindIsPrefix = Query.KindIsPrefix, Viewer = Query.Viewer };
 
     private ImmutableArray<string> Statuses => request.HasAllStatuses ? [] : request.Statuses;
 
@@ -104,7 +104,7 @@ internal sealed class WorkSearch(StoreListings store, WorkQuery request, Cancell
         .SelectMany(part => RecordScans.ByKey(store, part, Statuses, part.After, cancellationToken));
 
     private async Task<bool> HasFewByNameAsync()
-        => (Query.Tag is not null || Query.KeyPrefix.Length > 0) && await CountAsync(Query, SortedMax) <= SortedMax;
+        => Query is not { Tag: null, Viewer: null, KeyPrefix: "" } && await CountAsync(Query, SortedMax) <= SortedMax;
 
     /// <summary>The result is exact up to <paramref name="max"/>.</summary>
     private async Task<long> CountAsync(RecordQuery query, int max)
@@ -129,7 +129,7 @@ internal sealed class WorkSearch(StoreListings store, WorkQuery request, Cancell
     private async Task<bool> CatchUpAsync()
     {
         if (!StoredText.CanBeKept(Query.Kind)) return false;
-        _unindexed ??= await StoredStarts.CatchUpAsync(store, Kinds, CatchUpReadsMax, cancellationToken);
+        _unindexed ??= await StoredStarts.CatchUpAsync(store, Kinds with { Viewer = null }, CatchUpReadsMax, cancellationToken);
         return _unindexed is not null;
     }
 

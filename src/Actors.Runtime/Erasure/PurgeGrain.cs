@@ -187,7 +187,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
     /// <summary>A filter selects what the tenant's list shows. A tag also reaches sagas without an owner.</summary>
     private async Task<Page<SagaDescription>> ListRemainingAsync(PurgeState state)
     {
-        if (state.Tagged is null) ActorsContext.Empty.WithTenant(state.Tenant).Enter();
+        if (state.Tagged is null) ActorsContext.OfCaller(state.Tenant).Enter();
         var page = await ListAsync(state.Remaining!);
         return page with { Items = page.Items.RemoveAll(saga => Tenants.IsForeign(saga.Context?.Tenant, state.Tenant)) };
     }

@@ -72,7 +72,7 @@ internal sealed class PurgeIndexGrain(StoreListings store) : WorkerGrain, IPurge
         if (!PageCursor.TryRead(search.Query, RecordOrder.ByKey, cursor, out var after)) return new([], Refusal: PageCursor.Invalid);
 
         var rows = await search.Rows.ByKeyAsync(after);
-        var page = await RecordListing.PageAsync(rows, RecordOrder.ByKey, filter.Limit, RecordListing.ScannedMax, Find);
+        var page = await RecordListing.PageAsync(rows, RecordOrder.ByKey, filter.Limit, RecordListing.ScannedMax, Find, search.IsOwn);
         return page.NextCursor is { } next ? page with { NextCursor = InJobs + next } : page;
 
         SagaDescription? Find(StoredRecord row) => search.Match(row) is { } job ? Describe(row.Key, job) : null;

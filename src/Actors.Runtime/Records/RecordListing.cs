@@ -28,15 +28,23 @@ internal static class RecordListing
         if (Validate(query) is { } refusal) return new Page<T>([], Refusal: refusal);
         if (!PageCursor.TryRead(query, RecordOrder.ByKey, cursor, out var after)) return new Page<T>([], Refusal: PageCursor.Invalid);
         var records = RecordScans.ByKey(store, query, [], after?.Key, cancellationToken);
-        return await PageAsync(records, RecordOrder.ByKey, query.Limit, ScannedMax, describe);
+
+        // What a tenant's list leaves out may be another tenant's.
+        var isUnrestricted = Tenants.Current is null;
+        return await PageAsync(records, RecordOrder.ByKey, query.Limit, ScannedMax, describe, isOwn: _ => isUnrestricted);
     }
 
     /// <summary>
     /// Takes a page from a scan. It has a cursor unless the scan has ended, also if large states or the limit of the scan have kept it
-    /// short.
+    /// short. A cursor shows the id of a row, so a page ends only at an item, or at a row for which <c>isOwn</c> is true.
     /// </summary>
     internal static async Task<Page<T>> PageAsync<T>(
-        IAsyncEnumerable<StoredRecord> records, RecordOrder order, int limit, int scannedMax, Func<StoredRecord, T?> describe)
+        IAsyncEnumerable<StoredRecord> records,
+        RecordOrder order,
+        int limit,
+        int scannedMax,
+        Func<StoredRecord, T?> describe,
+        Func<StoredRecord, bool> isOwn)
         where T : class
     {
         var items = ImmutableArray.CreateBuilder<T>();
@@ -45,15 +53,19 @@ internal static class RecordListing
         await foreach (var record in records)
         {
             var size = RecordPage.BytesOf(record);
+            scanned += 1 + (size / BytesPerRecord);
             if (describe(record) is { } item)
             {
                 bytes += size;
                 if (items.Count > 0 && bytes > RecordPage.BytesMax) return Cut();
                 items.Add(item);
             }
+            else if (scanned < scannedMax || !isOwn(record))
+            {
+                continue;
+            }
 
             last = record.Position;
-            scanned += 1 + (size / BytesPerRecord);
             if (items.Count == limit || scanned >= scannedMax) return Cut();
         }
 

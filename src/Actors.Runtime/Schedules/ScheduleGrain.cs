@@ -109,7 +109,8 @@ internal sealed partial class ScheduleGrain(
         var ended = action.Verb == ScheduleVerb.Run ? (await AskLastSagaAsync()).Ended : null;
 
         // Only a schedule without an owner gets the actions of several tenants.
-        var id = Ownership.ScopeRequestId(action.RequestId!, Cell.Image.State?.Context.Tenant is null ? Tenants.Current : null);
+        var tenant = Cell.Image.State?.Context.Tenant is null ? ActorsContext.Current.Tenant : null;
+        var id = Ownership.ScopeRequestId(action.RequestId!, tenant);
         var identity = new RequestIdentity<ScheduleOutcome>(
             id, RequestIdentity.HashOf(WireNames.Of(action.Verb), body: null), ActionRetention, _ => "{}", _ => new());
         try

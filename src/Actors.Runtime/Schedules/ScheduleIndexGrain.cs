@@ -19,7 +19,8 @@ internal sealed class ScheduleIndexGrain(StoreListings store, RunOutcomes outcom
         {
             Kind = GrainTypes.Schedule,
             KeyPrefix = request.Prefix,
-            Tag = request.Tag ?? (tenant is null ? null : Tenants.TagOf(tenant)),
+            Tag = request.Tag,
+            Viewer = Tenants.ViewerOf(tenant, request.Tag),
             Limit = request.Limit,
         };
         var page = await RecordListing.PageAsync(store, query, request.Cursor, record => IsOwn(record) ? record : null, cancellationToken);

@@ -17,7 +17,10 @@ internal static class StoreObjects
     private static readonly string[] Indexes =
         ["record_due", "record_status", "record_tags", "record_start", "receipt_expiry", .. RecordIndexes.All.Select(index => index.Name)];
     private static readonly string[] Functions =
-        ["check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()", UnlistedTags.Function];
+    [
+        "check_fence(text, bigint)", "index_tags()", "mark_unindexed()", "refuse_earlier_build()", UnlistedTags.Function,
+        PostgresOwners.Function,
+    ];
     private static readonly string[] Triggers =
     [
         "record_tag_insert", "record_tag_update", "record_tag_delete", "refuse_earlier_build",

@@ -10,6 +10,7 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
 {
     private const string InPrefix = "t.key >= $2 and ($3 is null or t.key < $3)";
     private const string Registration = "(select value from actors.meta where key = $4)";
+    private const string Seeks = "unnest($6, $7, $8, $9) with ordinality s (entry, key, bound, skipped, place)";
     private const string NoRow = "null, null, null, null, null, null, null, null";
 
     // An attempt can hold up writers. So while the table is locked, such as by a vacuum, all indexes together try only this often.
@@ -92,8 +93,9 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         var snapshot = new EntrySnapshot(null, default, new RecordPage([], false), new RecordPage([], false), [], 0);
         if (!tags.IsComplete) return snapshot;
 
+        var viewerLeads = query.Viewer is not null && await ViewerLeadsAsync(query, cancellationToken).ConfigureAwait(false);
         var reading = PostgresPages.ReadAsync(
-            lists, PostgresPages.PlanInIndexOrder, query.Share, filters => Command(query, filters), Read, cancellationToken);
+            lists, PostgresPages.PlanInIndexOrder, query.Share, filters => Command(query, filters, viewerLeads), Read, cancellationToken);
         var rows = await reading.ConfigureAwait(false);
         return snapshot with
         {
@@ -118,13 +120,46 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         }
     }
 
-    // One statement, because each has its own snapshot.
-    private static NpgsqlBatchCommand Command(EntryQuery query, bool filters)
+    private Task<bool> ViewerLeadsAsync(EntryQuery query, CancellationToken cancellationToken)
     {
-        var isVisible = query.Viewer is null ? "" : $" and {OwnerTags.InPostgres("$14")}";
+        var (range, direction) = RangeOf(query);
+        var candidates = $"select * from actors.record_tag t where {range} order by tag {direction}, kind {direction}, key {direction}";
+        var matches = $"exists (select from (select r.kind, r.key) t where {InPrefix}{HasRow(query, filters: false)})";
+        var suffices = ViewerPlan.Suffices(candidates, matches, "$15", "$16");
+        var sql = $"select not exists (select from {Seeks} cross join lateral ({suffices}) probe (suffices) where not suffices)";
+        return ViewerPlan.ViewerLeadsAsync(
+            budget => PostgresListing.CountAsync(lists, ViewerPlan.Visible(query.Visible, budget), hasTagTable: true, cancellationToken),
+            budget => PostgresListing.AskAsync(
+                lists, () => Sql.Command(sql, [.. ParametersOf(query), Sql.Long(budget), Sql.Long(query.Wanted)]), cancellationToken));
+    }
+
+    /// <summary>A further condition for the tag <c>t</c>: its row is visible, and in the query's share.</summary>
+    private static string HasRow(EntryQuery query, bool filters)
+    {
+        var isVisible = query.Viewer is null ? "" : $" and {PostgresOwners.IsVisible("$14")}";
         var ofRow = OwnedRows.And(filters, "r") + isVisible;
-        var isOwned = ofRow.Length == 0 ? "" : $" and (select true from actors.record r where r.kind = t.kind and r.key = t.key{ofRow})";
-        var page = PageRows(query, isOwned);
+        return ofRow.Length == 0 ? "" : $" and (select true from actors.record r where r.kind = t.kind and r.key = t.key{ofRow})";
+    }
+
+    /// <summary>Defines a table like that of the tags, with only the entries of the viewer's rows.</summary>
+    private static string WithVisibleEntries(bool filters) =>
+        $"""
+        with visible as materialized (
+            select e.tag collate "C" as tag, r.kind, r.key from (
+                select r.kind, r.key, r.slot, r.tags from actors.record_tag t
+                cross join lateral (select * from actors.record r where r.kind = t.kind and r.key = t.key limit 1) r
+                where t.tag = $14 and t.kind = $1 and {InPrefix} and t.tag = any (r.tags)
+                union all select t.kind, t.key, t.slot, t.tags from actors.record t
+                where t.kind = $1 and {InPrefix} and {PostgresOwners.IsUnowned("t")}) r
+            cross join unnest(r.tags) e (tag) where starts_with(e.tag, chr(1)){OwnedRows.And(filters, "r")})
+        """;
+
+    // One statement, because each has its own snapshot.
+    private static NpgsqlBatchCommand Command(EntryQuery query, bool filters, bool viewerLeads)
+    {
+        var isOwned = HasRow(query, filters);
+        var entries = viewerLeads ? "visible t where true" : $"actors.record_tag t where {InPrefix}{isOwned}";
+        var page = PageRows(query, entries);
         var marks =
             $"""
             select * from actors.record_tag t where t.tag = {Registration}::json ->> 'mark' and t.kind = $1 and {InPrefix}{isOwned}
@@ -134,19 +169,27 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         var count = query.Counts
             ? $"""
               (select coalesce(sum((
-                  select count(*) from actors.record_tag t where t.tag >= b.low and t.tag < b.high and {InPrefix}{isOwned})), 0)::bigint
+                  select count(*) from {entries} and t.tag >= b.low and t.tag < b.high)), 0)::bigint
               from unnest($12, $13) b (low, high))
               """
             : "0::bigint";
-        var seeks = query.Seeks();
-        var prefixEnd = new NpgsqlParameter<string?> { TypedValue = TextPrefix.EndOf(query.KeyPrefix), DataTypeName = "text" };
         return Sql.Command(
             $"""
+            {(viewerLeads ? WithVisibleEntries(filters) : "")}
             select {NoRow}, {(int)Part.Summary}, {Registration}, now(), array (
-                select t.key from actors.record_tag t where t.tag = $5 and t.kind = $1 and {InPrefix}{isOwned}
+                select t.key from {entries} and t.tag = $5 and t.kind = $1
                 order by t.key limit {EntryQuery.UnreadableMax}), {count}
             union all {page} union all {marked}
             """,
+            ParametersOf(query));
+    }
+
+    private static NpgsqlParameter[] ParametersOf(EntryQuery query)
+    {
+        var seeks = query.Seeks();
+        var prefixEnd = new NpgsqlParameter<string?> { TypedValue = TextPrefix.EndOf(query.KeyPrefix), DataTypeName = "text" };
+        return
+        [
             Sql.Text(query.Kind),
             Sql.Text(query.KeyPrefix),
             prefixEnd,
@@ -160,15 +203,19 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
             Sql.Long(query.BytesMax),
             Sql.Texts([.. query.Ranges.Select(range => range.From)]),
             Sql.Texts([.. query.Ranges.Select(range => range.To)]),
-            Sql.Text(query.Viewer ?? ""));
+            Sql.Text(query.Viewer ?? ""),
+        ];
     }
 
+    /// <summary>The condition that the tag <c>t</c> is in the rest of the range <c>s</c>, and the direction of reading.</summary>
+    private static (string Range, string Direction) RangeOf(EntryQuery query) => query.IsDescending
+        ? ("(t.tag, t.kind, t.key) < (s.entry, $1, s.key) and t.tag >= s.bound", "desc")
+        : ("(t.tag, t.kind, t.key) > (s.entry, $1, s.key) and t.tag < s.bound", "asc");
+
     // Each range is a scan of the index that ends after a page. States are only read for the entries that are left after the sort.
-    private static string PageRows(EntryQuery query, string isOwned)
+    private static string PageRows(EntryQuery query, string source)
     {
-        var (range, direction) = query.IsDescending
-            ? ("(t.tag, t.kind, t.key) < (s.entry, $1, s.key) and t.tag >= s.bound", "desc")
-            : ("(t.tag, t.kind, t.key) > (s.entry, $1, s.key) and t.tag < s.bound", "asc");
+        var (range, direction) = RangeOf(query);
         var order = $"sorted {direction}, key {direction}";
 
         // Ranges that follow each other are sorted one at a time, so those after a full page are not read.
@@ -176,9 +223,9 @@ internal sealed class PostgresEntryIndex(GuardedSource source, GuardedSource lis
         var entries =
             $"""
             select t.kind, t.key, substr(t.tag, s.skipped + 1) as sorted
-            from unnest($6, $7, $8, $9) with ordinality s (entry, key, bound, skipped, place)
+            from {Seeks}
             cross join lateral (
-                select * from actors.record_tag t where {range} and {InPrefix}{isOwned}
+                select * from {source} and {range}
                 order by t.tag {direction}, t.kind {direction}, t.key {direction} limit $10) t
             order by {byRange}{order} limit $10
             """;

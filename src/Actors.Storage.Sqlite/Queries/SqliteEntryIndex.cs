@@ -49,19 +49,39 @@ internal sealed class SqliteEntryIndex(SqliteThread lister, SqliteThread writer,
         var registration = stored is null ? null : IndexRegistration.Parse(stored);
         object?[] prefix = [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix)];
         var isVisible = SqliteEntryScan.IsVisible("$5");
-        var page = RecordPage.Take(SqliteEntryScan.Read(session, query), query.PageSize);
         var marked = RecordPage.Take(
             session.Rows(
                 $"{SqliteEntryScan.Rows} where {isVisible} and {WithTag}",
                 SqliteValues.Record,
                 [.. prefix, query.Kind, registration?.Mark, query.Viewer]),
             query.MarkedSize);
+        var snapshot = new EntrySnapshot(registration, clock.GetUtcNow(), Page: default, marked, Unreadable: [], Count: 0);
+        if (SqliteEntryScan.ViewerLeads(session, query)) return WithRowsOfViewer(snapshot, session, query);
+
+        var page = RecordPage.Take(SqliteEntryScan.Read(session, query), query.PageSize);
         var unreadable = Texts(
             session,
             $"select t.key from record_tag t where {isVisible} and {WithTag} limit {EntryQuery.UnreadableMax}",
             [.. prefix, query.Kind, EntryTags.Unreadable(query.Index), query.Viewer]);
         var count = query.Counts ? SqliteEntryScan.Count(session, query) : 0;
-        return new EntrySnapshot(registration, clock.GetUtcNow(), page, marked, unreadable, count);
+        return snapshot with { Page = page, Unreadable = unreadable, Count = count };
+    }
+
+    private static EntrySnapshot WithRowsOfViewer(EntrySnapshot snapshot, SqliteSession session, EntryQuery query)
+    {
+        var positions = SqliteListing.ReadTags(session, query.Visible)
+            .Select(row => new EntryPosition(EntryTags.Find(row.Tags, query.Index) ?? "", row.Key))
+            .ToList();
+        var matches = positions.FindAll(position => query.Contains(position.Entry));
+        var first = matches.Where(query.IsAfterCursor).Order(Comparer<EntryPosition>.Create(query.Compare)).Take(query.Limit);
+        var unreadable = EntryTags.Unreadable(query.Index);
+        var unreadableKeys = positions.Where(position => position.Entry == unreadable).Select(position => position.Key);
+        return snapshot with
+        {
+            Page = RecordPage.Take(first.Select(position => SqliteEntryScan.ReadRow(session, query.Kind, position.Key)), query.PageSize),
+            Unreadable = [.. unreadableKeys.Order(StringComparer.Ordinal).Take(EntryQuery.UnreadableMax)],
+            Count = query.Counts ? matches.Count : 0,
+        };
     }
 
     private static List<string> Texts(SqliteSession session, string sql, object?[] arguments)

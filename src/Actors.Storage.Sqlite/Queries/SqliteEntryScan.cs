@@ -33,17 +33,38 @@ internal static class SqliteEntryScan
 
     /// <summary>The condition of <see cref="EntryQuery.Viewer"/> for the tag <c>t</c>. Without a viewer, it reads no record.</summary>
     internal static string IsVisible(string viewer)
-        => $"({viewer} is null or (select {OwnerTags.InSqlite(viewer)} from record r where r.kind = t.kind and r.key = t.key))";
+        => $"({viewer} is null or (select {SqliteOwners.IsVisible(viewer)} from record r where r.kind = t.kind and r.key = t.key))";
+
+    /// <summary>Whether reading the viewer's rows costs less than skipping the others in the ranges.</summary>
+    internal static bool ViewerLeads(SqliteSession session, EntryQuery query)
+    {
+        return query.Viewer is not null && ViewerPlan.ViewerLeads(
+            budget => SqliteListing.CountVisible(session, ViewerPlan.Visible(query.Visible, budget)),
+            budget => query.Seeks().TrueForAll(seek => Suffices(seek, budget)));
+
+        bool Suffices(EntrySeek seek, int budget)
+        {
+            var candidates = $"select t.kind, t.key from record_tag t where {RangeOf(query)}";
+            var matches = $"(select {HasPrefix} and {IsVisible("$7")} from (select r.kind, r.key) t)";
+            var sql = ViewerPlan.Suffices(candidates, matches, "$8", "$9");
+            return session.Scalar(sql, [.. ArgumentsOf(query, seek), budget, query.Wanted]) is 1L;
+        }
+    }
+
+    internal static StoredRecord ReadRow(SqliteSession session, string kind, string key)
+    {
+        const string sql = $"select {SqliteReader.Columns} from record r where r.kind = $1 and r.key = $2";
+        return session.Rows(sql, SqliteValues.Record, kind, key).Single();
+    }
 
     // It keeps the next position of each range, and no states, which can be large.
     private static IEnumerable<StoredRecord> Merge(SqliteSession session, EntryQuery query)
     {
-        const string rowByKey = $"select {SqliteReader.Columns} from record r where r.kind = $1 and r.key = $2";
         var heads = new PriorityQueue<EntrySeek, EntryPosition>(Comparer<EntryPosition>.Create(query.Compare));
         foreach (var seek in query.Seeks()) Advance(seek);
         while (heads.TryDequeue(out var seek, out var position))
         {
-            yield return session.Rows(rowByKey, SqliteValues.Record, query.Kind, position.Key).Single();
+            yield return ReadRow(session, query.Kind, position.Key);
             Advance(seek with { After = position });
         }
 
@@ -58,11 +79,12 @@ internal static class SqliteEntryScan
 
     private static IEnumerable<T> Scan<T>(
         SqliteSession session, EntryQuery query, EntrySeek seek, string select, Func<SqliteDataReader, T> read)
-    {
-        var range = query.IsDescending
-            ? "(t.tag, t.kind, t.key) < ($4, $3, $5) and t.tag >= $6 order by t.tag desc, t.kind desc, t.key desc"
-            : "(t.tag, t.kind, t.key) > ($4, $3, $5) and t.tag < $6 order by t.tag, t.kind, t.key";
-        object?[] arguments = [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix), query.Kind, seek.After.Entry, seek.After.Key, seek.End];
-        return session.Rows($"{select} where {HasPrefix} and {IsVisible("$7")} and {range}", read, [.. arguments, query.Viewer]);
-    }
+        => session.Rows($"{select} where {HasPrefix} and {IsVisible("$7")} and {RangeOf(query)}", read, ArgumentsOf(query, seek));
+
+    private static string RangeOf(EntryQuery query) => query.IsDescending
+        ? "(t.tag, t.kind, t.key) < ($4, $3, $5) and t.tag >= $6 order by t.tag desc, t.kind desc, t.key desc"
+        : "(t.tag, t.kind, t.key) > ($4, $3, $5) and t.tag < $6 order by t.tag, t.kind, t.key";
+
+    private static object?[] ArgumentsOf(EntryQuery query, EntrySeek seek)
+        => [query.KeyPrefix, TextPrefix.EndOf(query.KeyPrefix), query.Kind, seek.After.Entry, seek.After.Key, seek.End, query.Viewer];
 }

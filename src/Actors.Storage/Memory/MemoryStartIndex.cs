@@ -1,6 +1,6 @@
 namespace Actors.Storage.Memory;
 
-/// <summary>Finds sagas by their start, by looking at all records.</summary>
+/// <summary>Finds sagas by their start, by looking at all that the query may see.</summary>
 internal sealed class MemoryStartIndex(MemoryTables tables, Lock gate) : IStartIndex
 {
     public Task<RecordPage> ListAsync(StartQuery query, CancellationToken cancellationToken)
@@ -23,5 +23,5 @@ internal sealed class MemoryStartIndex(MemoryTables tables, Lock gate) : IStartI
         return Task.CompletedTask;
     }
 
-    private IEnumerable<StoredRecord> Matching(StartQuery query) => tables.WithStarts().Where(query.Matches);
+    private IEnumerable<StoredRecord> Matching(StartQuery query) => tables.WithStarts(query.Records).Where(query.Matches);
 }

@@ -5,6 +5,7 @@ internal sealed class MemoryTables
 {
     private readonly Dictionary<RecordKey, StoredRecord> _records = [];
     private readonly Dictionary<RecordKey, long> _starts = [];
+    private readonly MemoryTags _tags = new();
     private readonly SortedSet<(DateTimeOffset DueAt, RecordKey Key)> _due = [];
     private readonly Dictionary<(string Kind, short Slot), long> _floors = [];
     private readonly Dictionary<Guid, (StoredReceipt Receipt, DateTimeOffset ExpiresAt)> _receipts = [];
@@ -57,6 +58,7 @@ internal sealed class MemoryTables
             Put(write, write.Due.Changes ? now + write.Due.After : record?.DueAt, now);
         }
 
+        _tags.Replace(record, _records.GetValueOrDefault(write.Key));
         Attach(write, now);
         return WriteResult.Committed;
     }
@@ -73,15 +75,14 @@ internal sealed class MemoryTables
         .Select(due => new DueRecord(due.Key, due.DueAt) { Status = _records[due.Key].Status, Tags = _records[due.Key].Tags });
 
     internal IEnumerable<StoredRecord> Matching(RecordQuery query)
-        => _records.Values.Where(record =>
+        => Candidates(query).Where(record =>
             (query.KindIsPrefix ? record.Key.Kind.StartsWith(query.Kind, StringComparison.Ordinal) : record.Key.Kind == query.Kind)
             && record.Key.Key.StartsWith(query.KeyPrefix, StringComparison.Ordinal)
             && (query.Status is null || record.Status == query.Status)
-            && OwnerTags.AreVisibleTo(record.Tags, query.Viewer)
             && (query.Tag is null || record.Tags.Contains(query.Tag)));
 
-    internal IEnumerable<StoredRecord> WithStarts()
-        => _records.Values.Select(record => record with { Start = _starts.GetValueOrDefault(record.Key) });
+    internal IEnumerable<StoredRecord> WithStarts(RecordQuery query)
+        => Candidates(query with { Tag = null }).Select(record => record with { Start = _starts.GetValueOrDefault(record.Key) });
 
     internal void SetStart(StoredRecord record)
     {
@@ -111,6 +112,8 @@ internal sealed class MemoryTables
         _floor = _events[old - 1].Position;
         _events.RemoveRange(0, old);
     }
+
+    private IEnumerable<StoredRecord> Candidates(RecordQuery query) => _tags.Find(query)?.Select(key => _records[key]) ?? _records.Values;
 
     private void Put(RecordWrite write, DateTimeOffset? dueAt, DateTimeOffset now)
     {

@@ -46,6 +46,12 @@ internal sealed record EntryQuery(string Kind, string Index, ImmutableArray<Entr
 
     internal RecordQuery PageSize => new() { Kind = Kind, Limit = Limit, BytesMax = BytesMax };
 
+    /// <summary>The query for all rows of the viewer that can match.</summary>
+    internal RecordQuery Visible => new() { Kind = Kind, KeyPrefix = KeyPrefix, Viewer = Viewer };
+
+    /// <summary>How many rows of each range can be needed.</summary>
+    internal int Wanted => Counts ? ViewerPlan.All : Limit;
+
     internal RecordQuery MarkedSize => PageSize with { Limit = MarkedMax };
 
     internal IComparer<StoredRecord> Order => Comparer<StoredRecord>.Create((x, y) => Compare(PositionOf(x), PositionOf(y)));
@@ -57,8 +63,10 @@ internal sealed record EntryQuery(string Kind, string Index, ImmutableArray<Entr
     internal bool Matches(StoredRecord row)
     {
         var position = PositionOf(row);
-        return Contains(position.Entry) && (After is not { } after || Compare(position, after) > 0);
+        return Contains(position.Entry) && IsAfterCursor(position);
     }
+
+    internal bool IsAfterCursor(EntryPosition position) => After is not { } after || Compare(position, after) > 0;
 
     /// <summary>Returns what is left of each range after <see cref="After"/>, in the direction of reading.</summary>
     internal List<EntrySeek> Seeks()

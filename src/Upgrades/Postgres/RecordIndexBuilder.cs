@@ -106,15 +106,15 @@ internal sealed partial class RecordIndexBuilder(PostgresStorageOptions options,
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Adding the indexes for jobs to the database '{Database}' in the background. This waits for open transactions.")]
+        Message = "Adding the indexes for jobs and tenants to the database '{Database}' in the background. This waits for open transactions.")]
     private partial void LogBuilding(string database);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The database '{Database}' has the indexes for jobs.")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The database '{Database}' has the indexes for jobs and tenants.")]
     private partial void LogBuilt(string database);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Jobs start slowly, because their indexes cannot be added: {Fault}. Retrying in a minute. "
+        Message = "Jobs or the lists of tenants are slow, because their indexes cannot be added: {Fault}. Retrying in a minute. "
             + "If a right is missing, start one silo as the owner of the tables.")]
     private partial void LogFailed(string fault);
 }

@@ -17,7 +17,7 @@ public sealed class DeclaredTenantTests
     }
 
     [Theory]
-    [InlineData(null, "user")]
+    [InlineData(null, "tenant user")]
     [InlineData("bolt", "tenant user")]
     [InlineData("acme", "tenant tenantPlan user")]
     public void The_values_that_describe_a_tenant_go_with_it(string? next, string names)

@@ -17,6 +17,9 @@ internal sealed class Market
 {
     internal const string TenantHeader = "Market-Tenant";
 
+    /// <summary>The header's value for a caller whose tenant is not resolved.</summary>
+    internal const string Visitor = "-";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("actors-market-");
 
     internal Market()
@@ -29,6 +32,9 @@ internal sealed class Market
     internal ConcurrentDictionary<string, bool> Refused { get; } = [];
 
     internal ConcurrentQueue<ChoreRun> Chores { get; } = [];
+
+    /// <summary>Whose records each chore could reach.</summary>
+    internal ConcurrentQueue<string?> Callers { get; } = [];
 
     private string ConnectionString => $"Data Source={Path.Combine(_folder.FullName, "market.db")};Pooling=False";
 
@@ -142,6 +148,7 @@ internal sealed class Market
         public Task RunAsync(Chore input, JobContext job, CancellationToken cancellationToken)
         {
             market.Chores.Enqueue(new ChoreRun(job.Context.Tenant, job.Id, input.Token));
+            market.Callers.Enqueue(Tenants.Current);
             return Task.CompletedTask;
         }
     }
@@ -173,7 +180,8 @@ internal sealed class Market
         {
             app.Use(async (http, proceed) =>
             {
-                using (ActorsContext.SetTenant(http.Request.Headers[TenantHeader])) await proceed(http);
+                string? tenant = http.Request.Headers[TenantHeader];
+                using (MarketTest.Enter(tenant == Visitor ? "" : tenant)) await proceed(http);
             });
             next(app);
         };

@@ -107,8 +107,9 @@ internal sealed class MarketCalls(Market market, ActorsTestHost host)
     /// <summary>Returns null for 404, and throws a refusal for another tenant's record as the client does.</summary>
     internal async Task<JsonNode?> SendAsync(HttpMethod method, string path, object? body = null, string? requestId = null)
     {
+        var tenant = Tenants.Current == "" ? Visitor : Tenants.Current;
         using var response = await host.Http.RequestAsync(
-            method, $"/v1/{path}", body, (TenantHeader, ActorsContext.Current.Tenant), ("Idempotency-Key", requestId));
+            method, $"/v1/{path}", body, (TenantHeader, tenant), ("Idempotency-Key", requestId));
         var text = await response.Content.ReadAsStringAsync();
         if (response.IsSuccessStatusCode) return text.Length == 0 ? new JsonObject() : JsonNode.Parse(text);
         if (response.StatusCode == HttpStatusCode.NotFound) return null;

@@ -22,14 +22,22 @@ public abstract class MarketTest : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
+    /// <summary>Null is an operator, and "" a visitor whose tenant is not resolved.</summary>
+    internal static IDisposable Enter(string? tenant) => tenant switch
+    {
+        null => ActorsContext.Leave(),
+        "" => ActorsContext.SetTenant(null),
+        _ => ActorsContext.SetTenant(tenant),
+    };
+
     internal static async Task As(string? tenant, Func<Task> call)
     {
-        using (ActorsContext.SetTenant(tenant)) await call();
+        using (Enter(tenant)) await call();
     }
 
     internal static async Task<T> As<T>(string? tenant, Func<Task<T>> call)
     {
-        using (ActorsContext.SetTenant(tenant)) return await call();
+        using (Enter(tenant)) return await call();
     }
 
     /// <summary>Checks that a call is refused, and that the refusal does not name the owner, which is "acme".</summary>

@@ -86,6 +86,22 @@ public abstract class TenantStoreTests : MarketTest
     }
 
     [Fact]
+    public async Task A_visitor_lists_nothing_of_a_tenant()
+    {
+        await CreateEntitiesAsync();
+        await CreateWorkAsync(["acme", "", null]);
+        await Eventually.HoldsAsync(async () => (await Client.Entities.ListTypesAsync()).All(type => type.Indexes.All(one => one.IsReady)));
+
+        using var visitor = ActorsContext.SetTenant(null);
+
+        Assert.Equal(["of-"], await PursesAsync());
+        Assert.Equal(1, (await Client.Entities.Query<Purse>().Where(purse => purse.Count >= 0).CountAsync(Cancel)).Count);
+        Assert.Equal("of-visitor", Assert.Single((await Client.Sagas.ListAsync(new ListSagas(), Cancel)).Items).Id);
+        Assert.Equal("of-visitor", Assert.Single((await Client.Jobs.ListAsync(new ListJobs { Tag = Customer }, Cancel)).Items).Id);
+        Assert.Equal("of-visitor", Assert.Single((await Client.Schedules.ListAsync(new ListSchedules(), Cancel)).Items).Name);
+    }
+
+    [Fact]
     public async Task A_tenant_counts_its_own_jobs_in_each_status()
     {
         await CreateWorkAsync();
@@ -183,12 +199,12 @@ public abstract class TenantStoreTests : MarketTest
         await As("acme", () => Client.Entities.Get<Noticeboard>("all").ExecuteAsync(new Pin("acme", ["tenant:acme", Customer])));
     }
 
-    private async Task CreateWorkAsync()
+    private async Task CreateWorkAsync(string?[]? creators = null)
     {
-        foreach (var tenant in Creators)
+        foreach (var tenant in creators ?? Creators)
         {
-            using var context = ActorsContext.SetTenant(tenant);
-            var (id, chore) = ($"of-{tenant}", new Chore("same"));
+            using var context = Enter(tenant);
+            var (id, chore) = (tenant == "" ? "of-visitor" : $"of-{tenant}", new Chore("same"));
             await Client.Sagas.StartAsync(id, new AppealInput("same"), [Customer]);
             await Client.Jobs.EnqueueAsync(chore, new() { Id = id, Delay = TimeSpan.FromHours(1), Tags = [Customer] });
             await Client.Schedules.PutAsync(id, new(ScheduleTarget.Enqueue(chore)) { Interval = TimeSpan.FromDays(1), Tags = [Customer] });

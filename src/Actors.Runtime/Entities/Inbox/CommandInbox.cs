@@ -142,7 +142,7 @@ internal sealed partial class CommandInbox(
         // Taken now, because the commands can be applied again in the flow of another one.
         var (caller, metadata) = (CalledBy.Current, Metadata.Current);
         var following = new FollowingCommands(
-            first, type, recordType, (call, command) => RequestOf(call, command, caller, metadata), retention, metadata?.Context?.Tenant);
+            first, type, recordType, (call, command) => RequestOf(call, command, caller, metadata), retention, metadata?.Context?.Caller);
         try
         {
             var replies = await cell.ExecuteAsync(following.Execute);

@@ -33,7 +33,7 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : Wor
         if (rows is null) return new Page<JobDescription>([], Refusal: TooManyToSort);
 
         var scannedMax = request.IsNewestFirst ? WorkSearch.ScannedMax : RecordListing.ScannedMax;
-        var page = await RecordListing.PageAsync(rows, order, request.Limit, scannedMax, Find);
+        var page = await RecordListing.PageAsync(rows, order, request.Limit, scannedMax, Find, search.IsOwn);
         var paused = await FindPausedAsync(page.Items);
         var jobs = page.Items.Select(
             found => JobDescriptions.Summarize(found.Key, found.Job, new ClassFacts(paused.Contains(found.Key.Kind), IsMissing: false)));
@@ -48,11 +48,12 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : Wor
         var search = await JobSearch.BeginAsync(store, filter, cancellationToken);
         if (RecordListing.Validate(search.Query) is { } invalid) return new Page<JobCount>([], Refusal: invalid);
 
-        // One tag is in the index: the user's, or else the tenant's. A legacy row needs that place for its status.
-        var hasTagOfTenant = request.Tag is not null && Tenants.Current is not null;
-        var hasTagOfLegacy = search.Query.Tag is not null && search.HasLegacyRows;
-        var hasTwoTags = hasTagOfTenant || hasTagOfLegacy;
-        var needsRows = hasTwoTags || request is not { Code: null, IsDue: null, AsOf: null };
+        // A query has one tag, and a legacy row needs that place for its status.
+        var hasTwoTags = search.Query.Tag is not null && search.HasLegacyRows;
+
+        // Another tenant's job can have both tags too.
+        var isCheckedByState = Tenants.Current is not null && request.Tag is not null;
+        var needsRows = hasTwoTags || isCheckedByState || request is not { Code: null, IsDue: null, AsOf: null };
 
         var counts = needsRows ? await CountRowsAsync(search) : await CountInIndexAsync(search, request.Status, cancellationToken);
         if (counts is null) return new Page<JobCount>([], Refusal: TooManyToCheck);

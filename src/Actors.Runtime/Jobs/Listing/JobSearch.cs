@@ -36,13 +36,11 @@ internal sealed class JobSearch
         _filter = filter;
         HasLegacyRows = hasLegacyRows;
         var list = filter.List;
-
-        // The store finds rows by one tag only.
-        var tag = list.Tag ?? (_tenant is null ? null : Tenants.TagOf(_tenant));
         Query = (list.Name is { } name ? new RecordQuery { Kind = JobRules.KindOf(name) } : WorkRows.Everything) with
         {
             KeyPrefix = list.Prefix ?? "",
-            Tag = tag is null ? null : WorkRows.TagOfUser(tag),
+            Tag = list.Tag is { } tag ? WorkRows.TagOfUser(tag) : null,
+            Viewer = WorkRows.ViewerOf(list.Tag),
             Limit = list.Limit,
         };
 
@@ -74,15 +72,18 @@ internal sealed class JobSearch
             filter = filter with { List = list with { DueBy = now } };
         }
 
-        var kinds = filter.List.Name is null ? await FindKindsAsync(store, cancellationToken) : null;
+        var kinds = filter.List.Name is null ? await FindKindsAsync(store, WorkRows.ViewerOf(filter.List.Tag), cancellationToken) : null;
         return new JobSearch(store, filter, kinds, await LegacyJobs.AnyAsync(store, cancellationToken), cancellationToken);
     }
 
     /// <summary>Returns the kinds that have jobs, in order, also if no silo has their class any more.</summary>
-    internal static async Task<List<string>> FindKindsAsync(StoreListings store, CancellationToken cancellationToken)
+    internal static Task<List<string>> FindKindsAsync(StoreListings store, CancellationToken cancellationToken)
+        => FindKindsAsync(store, tag: null, cancellationToken);
+
+    private static async Task<List<string>> FindKindsAsync(StoreListings store, string? tag, CancellationToken cancellationToken)
     {
         List<string> kinds = [];
-        foreach (var first in await WorkRows.FindFirstRowsAsync(store, tag: null, cancellationToken))
+        foreach (var first in await WorkRows.FindFirstRowsAsync(store, tag, cancellationToken))
         {
             // A name can pass between a saga class and a job with a deployment.
             if (WorkRows.IsJob(first) || await HasJobsAsync(store, first.Key.Kind, cancellationToken)) kinds.Add(first.Key.Kind);
@@ -105,6 +106,10 @@ internal sealed class JobSearch
         var query = new StartQuery(records, statuses, RecordOrder.OldestFirst) { First = StartQuery.Unknown };
         return await store.AskAsync(_ => starts.CountAsync(query, cancellationToken)) > 0;
     }
+
+    /// <summary>Whether the caller may learn the id of a row.</summary>
+    internal bool IsOwn(StoredRecord row)
+        => _tenant is null || (WorkRows.IsJob(row) && !JobState.Type.IsForeign(JobState.Type.Read(row), _tenant));
 
     /// <summary>Returns the state of a job that meets the conditions, or null.</summary>
     internal JobState? Match(StoredRecord row)

@@ -18,7 +18,7 @@ internal static class SagaActionReceipts
         var id = RequestIdentity.HashOf($"{saga.StartedAt.UtcTicks}/{action.RequestId}", body: null);
 
         // Only a saga without an owner gets the actions of several tenants.
-        var tenant = saga.Context.Tenant is null ? Tenants.Current : null;
+        var tenant = saga.Context.Tenant is null ? ActorsContext.Current.Tenant : null;
 
         // The expected version is not compared: it differs when an action on many sagas is repeated.
         var identity = new RequestIdentity<MachineReply>(

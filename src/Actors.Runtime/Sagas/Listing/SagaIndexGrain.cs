@@ -58,7 +58,9 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
 
     private async Task<SagaSearch> SearchAsync(ListSagas request, CancellationToken cancellationToken)
     {
-        var kinds = request.Definition is null ? await WorkRows.FindSagaKindsAsync(store, registry.Names, cancellationToken) : null;
+        var kinds = request.Definition is null
+            ? await WorkRows.FindSagaKindsAsync(store, registry.Names, WorkRows.ViewerOf(request.Tag), cancellationToken)
+            : null;
         return new SagaSearch(store, request, kinds, cancellationToken);
     }
 
@@ -82,7 +84,7 @@ internal sealed class SagaIndexGrain(StoreListings store, SagaCatalog catalog, S
         return await SortAsync(request, search, order, after, unread);
 
         Task<Page<SagaDescription>> PageAsync(IAsyncEnumerable<StoredRecord> rows, int scannedMax)
-            => RecordListing.PageAsync(rows, order, request.Limit, scannedMax, row => Describe(row, search, request, unread));
+            => RecordListing.PageAsync(rows, order, request.Limit, scannedMax, row => Describe(row, search, request, unread), search.IsOwn);
     }
 
     private static Refusal? Validate(ListSagas request, SagaSearch search)

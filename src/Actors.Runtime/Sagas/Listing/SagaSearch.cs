@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Actors.Attempts;
+using Actors.Records;
 using Actors.Storage;
 
 namespace Actors.Sagas;
@@ -20,7 +21,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
     internal WorkSearch Rows => field ??= new WorkSearch(store, RowQuery, cancellationToken);
 
     /// <summary>The conditions that the indexes in the order of keys have, without the statuses.</summary>
-    internal RecordQuery Query => Kinds with { KeyPrefix = request.Prefix, Tag = Tag };
+    internal RecordQuery Query => Kinds with { KeyPrefix = request.Prefix, Tag = Tag, Viewer = WorkRows.ViewerOf(request.Tag) };
 
     /// <summary>
     /// The statuses that the sagas can have; empty for all. Sagas that have ended are at no step, and there can be many of them.
@@ -37,7 +38,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
     /// <summary>Whether there are conditions besides <see cref="Query"/> and <see cref="Statuses"/>.</summary>
     internal bool FiltersRows
         => request is not { IsRetrying: false, Code: null, StartedFrom: null, StartedBefore: null, AsOf: null }
-            || (_tenant is not null && Tag != TenantTag)
+            || (_tenant is not null && Tag is not null)
             || (request.Step is not null && (request.Tag is not null || !IsTaggedByStep));
 
     private WorkQuery RowQuery => new(Query with { Limit = request.Limit }, NamesOf(Statuses.IsEmpty ? All : Statuses))
@@ -54,14 +55,16 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
     private bool IsTaggedByStep => request is { Step: not null, Statuses: [SagaStatus.Stuck] };
 
     // The store finds rows by one tag only. The step's tag is used first, because few sagas are stuck at a step.
-    private string? Tag => IsTaggedByStep ? SagaFacets.TagOfStep(request.Step!) : UserTag ?? TenantTag;
+    private string? Tag => IsTaggedByStep ? SagaFacets.TagOfStep(request.Step!) : UserTag;
 
     private string? UserTag => request.Tag is { } tag ? WorkRows.TagOfUser(tag) : null;
 
-    private string? TenantTag => _tenant is null ? null : WorkRows.TagOfUser(Tenants.TagOf(_tenant));
-
     internal static ImmutableArray<string> NamesOf(ImmutableArray<SagaStatus> statuses)
         => [.. statuses.Distinct().Select(status => WireNames.Of(status))];
+
+    /// <summary>Whether the caller may learn the id of a row.</summary>
+    internal bool IsOwn(StoredRecord row)
+        => _tenant is null || (WorkRows.IsSaga(row) && !SagaState.Type.IsForeign(SagaState.Type.Read(row), _tenant));
 
     /// <summary>
     /// Returns the state of a saga that meets the conditions, or null. All scans check the kind and the status themselves.
