@@ -33,7 +33,7 @@ internal sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider 
 
     IQueueScanner IStoreDriver.Queue => new SqliteQueueScanner(Open.Reader, Open.Lister, _clock);
 
-    IDatabaseEraser IStoreDriver.Eraser => new SqliteEraser(Open.Lister, Open.Writer);
+    IDatabaseEraser IStoreDriver.Eraser => new SqliteEraser(Open.Lister, Open.Writer, Open.Gaps);
 
     IEventSearch IStoreDriver.Events => new SqliteEventSearch(Open.Lister);
 
@@ -185,17 +185,22 @@ internal sealed class SqliteDatabase(SqliteStorageOptions options, TimeProvider 
 
     private sealed class Threads(string path) : IAsyncDisposable
     {
+        private PageGaps? _gaps;
+
         internal SqliteThread Writer { get; } = new("sqlite writer", new SqliteSession(path));
 
         internal SqliteThread Reader { get; } = new("sqlite reader", new SqliteSession(path));
 
         internal SqliteThread Lister { get; } = new("sqlite lister", new SqliteSession(path));
 
+        internal PageGaps Gaps => LazyInitializer.EnsureInitialized(ref _gaps, () => new PageGaps(path, Writer));
+
         public async ValueTask DisposeAsync()
         {
             await Reader.DisposeAsync().ConfigureAwait(false);
             await Lister.DisposeAsync().ConfigureAwait(false);
             await Writer.DisposeAsync().ConfigureAwait(false);
+            Gaps.Dispose();
         }
     }
 }

@@ -62,6 +62,7 @@ internal static class SqliteSchema
     /// <summary>Returns the id of the database.</summary>
     internal static string Migrate(SqliteSession session, string path, SlotRange slots)
     {
+        EarlierFreeSpace.Clear(session, path);
         return RunSteps(session, path, slots);
     }
 

@@ -20,6 +20,8 @@ internal sealed class SqliteSession : IDisposable
             _connection.Open();
             // FULL: a commit is on the disk before it is acknowledged, also if the power fails.
             Once("pragma busy_timeout = 5000; pragma journal_mode = wal; pragma synchronous = full; pragma temp_store = memory");
+            // A purge relies on this for what is freed, and clears only the rest. See Erasure/README.md.
+            Once("pragma secure_delete = on");
             // On macOS, a plain fsync leaves the data in the cache of the disk. Other systems ignore these.
             Once("pragma fullfsync = on; pragma checkpoint_fullfsync = on");
             // Otherwise the log keeps the size of the largest transaction, such as a migration, until the node stops.
@@ -56,6 +58,20 @@ internal sealed class SqliteSession : IDisposable
         using var command = _connection.CreateCommand();
         command.CommandText = sql;
         command.ExecuteNonQuery();
+    }
+
+    /// <summary>Rewrites the file without its free space. The copy is on the disk, because it can be larger than the memory.</summary>
+    internal void Vacuum()
+    {
+        Once("pragma temp_store = file");
+        try
+        {
+            Once("vacuum");
+        }
+        finally
+        {
+            Once("pragma temp_store = memory");
+        }
     }
 
     /// <summary>Runs several reads on one snapshot.</summary>

@@ -2,19 +2,17 @@ using System.Collections.Immutable;
 using Actors.Jobs;
 using Actors.Records;
 using Actors.Storage;
-using Microsoft.Extensions.Logging;
 
 namespace Actors.Erasure;
 
 /// <summary>Removes the contents of some records from the whole store. README.md has the steps, and why they can be repeated.</summary>
-internal sealed partial class PurgeBatch(
+internal sealed class PurgeBatch(
     StoreRecords rows,
     StoreListings listings,
     StoreAdministration store,
     IGrainFactory grains,
     JobRouter jobs,
-    TimeProvider time,
-    ILogger logger)
+    TimeProvider time)
 {
     internal const int SizeMax = 500;
 
@@ -59,10 +57,7 @@ internal sealed partial class PurgeBatch(
         if (hasErased) await CompactAsync(cancellationToken);
     }
 
-    internal async Task CompactAsync(CancellationToken cancellationToken)
-    {
-        if (!await Eraser.CompactAsync(cancellationToken)) LogNotCompacted();
-    }
+    internal Task CompactAsync(CancellationToken cancellationToken) => Eraser.CompactAsync(cancellationToken);
 
     private static RecordFaultException SlotsMove()
         => new(ActorsErrorCode.Overloaded, "Slots are moving between databases. The purge continues when their plan has ended.");
@@ -97,10 +92,4 @@ internal sealed partial class PurgeBatch(
         // Until now, these subscriptions could report dead letters that quote the events.
         await eraser.EraseEventsAsync(records, deadLetters, cancellationToken);
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The SQLite file is too large to be rewritten while it is in use, so its free space can still have purged contents. "
-            + "To remove them, stop the node and run 'vacuum' on the file with sqlite3.")]
-    private partial void LogNotCompacted();
 }

@@ -220,7 +220,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         PurgeInstruments.Purged(cleared.Count);
     }
 
-    private PurgeBatch NewBatch() => ActivatorUtilities.CreateInstance<PurgeBatch>(ServiceProvider, logger);
+    private PurgeBatch NewBatch() => ActivatorUtilities.CreateInstance<PurgeBatch>(ServiceProvider);
 
     // A saga that an unfinished purge has cleared no longer matches the filter, but its events may still have their contents.
     private ValueTask<bool> HasEarlierAsync(PurgeState own)

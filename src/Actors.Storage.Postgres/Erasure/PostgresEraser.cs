@@ -96,7 +96,7 @@ internal sealed class PostgresEraser(GuardedSource source) : IDatabaseEraser
             .ToDictionary();
     }
 
-    public Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+    public Task CompactAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)
         => source.WriteAsync(

@@ -5,11 +5,8 @@ using Microsoft.Data.Sqlite;
 namespace Actors.Storage.Sqlite;
 
 /// <summary>Scans events and receipts on the thread of lists, so that only the replacements delay commits.</summary>
-internal sealed class SqliteEraser(SqliteThread lister, SqliteThread writer) : IDatabaseEraser
+internal sealed class SqliteEraser(SqliteThread lister, SqliteThread writer, PageGaps gaps) : IDatabaseEraser
 {
-    /// <summary>Nothing is committed while the file is rewritten, and leases must be renewed.</summary>
-    private const long CompactedBytesMax = 128 * 1024 * 1024;
-
     private static readonly string Receipts =
         $"""
         select id, marks, expires_at from (
@@ -67,35 +64,7 @@ internal sealed class SqliteEraser(SqliteThread lister, SqliteThread writer) : I
             => session.Execute(sql, SqliteValues.Bytes(next.BodyHash), next.Reply, SqliteValues.Bytes(found.Id), found.ExpiresAt);
     }
 
-    // Earlier versions of a row stay in the free space of any page. Only a rewrite of the file removes them all.
-    public Task<bool> CompactAsync(CancellationToken cancellationToken) => writer.RunAsync(
-        session =>
-        {
-            // Also before it: while a backup holds the log, each attempt would add the whole file to it.
-            EmptyLog(session);
-            var bytes = (long)session.Scalar("select page_count * page_size from pragma_page_count, pragma_page_size")!;
-            if (bytes > CompactedBytesMax) return false;
-            session.Once("vacuum");
-            EmptyLog(session);
-            return true;
-        },
-        cancellationToken);
-
-    private static void EmptyLog(SqliteSession session)
-    {
-        // Commits wait for as long as this waits for readers.
-        var patience = session.Scalar("pragma busy_timeout");
-        session.Once("pragma busy_timeout = 500");
-        try
-        {
-            if ((long)session.Scalar("pragma wal_checkpoint(truncate)")! == 0) return;
-            throw new IOException("A reader, such as a backup, still uses the log of the SQLite file, so it cannot be emptied.");
-        }
-        finally
-        {
-            session.Once($"pragma busy_timeout = {patience}");
-        }
-    }
+    public Task CompactAsync(CancellationToken cancellationToken) => gaps.ClearAsync(cancellationToken);
 
     private static FoundEvent EventOf(SqliteDataReader row) => new(
         new FeedPosition(0, row.GetInt64(0), Mark: 0),

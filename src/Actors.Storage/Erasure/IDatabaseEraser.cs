@@ -28,8 +28,8 @@ internal interface IDatabaseEraser
     /// <summary>Replaces receipts, unless another one has taken their id.</summary>
     Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken);
 
-    /// <summary>Removes replaced contents from the free space of the files. Returns false if they are too large for that.</summary>
-    Task<bool> CompactAsync(CancellationToken cancellationToken);
+    /// <summary>Removes replaced contents from the free space of the files, if the database allows that.</summary>
+    Task CompactAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>An event in a scan. <paramref name="Data"/> is empty unless its type was asked for.</summary>

@@ -57,7 +57,7 @@ internal sealed class MemoryEraser(MemoryTables tables, Lock gate) : IDatabaseEr
         }
     }
 
-    public Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+    public Task CompactAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancellationToken)
     {

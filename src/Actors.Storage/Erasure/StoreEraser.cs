@@ -122,9 +122,8 @@ internal sealed class StoreEraser(IReadOnlyList<IStoreDriver> databases, SecretC
     }
 
     /// <inheritdoc cref="IDatabaseEraser.CompactAsync"/>
-    internal async Task<bool> CompactAsync(CancellationToken cancellationToken)
-        => (await Task.WhenAll(databases.Select(database => database.Eraser.CompactAsync(cancellationToken))).ConfigureAwait(false)).All(
-            done => done);
+    internal Task CompactAsync(CancellationToken cancellationToken)
+        => Task.WhenAll(databases.Select(database => database.Eraser.CompactAsync(cancellationToken)));
 }
 
 /// <summary>Events that can quote the events of other records.</summary>

@@ -295,7 +295,7 @@ public sealed class PurgeTests(PurgeNode node, GuardedNode guarded) : IClassFixt
         public Task<Dictionary<Guid, string>> ReadRepliesAsync(IReadOnlyList<FoundReceipt> receipts, CancellationToken cancel)
             => throw new IOException("Injected.");
 
-        public Task<bool> CompactAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+        public Task CompactAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task ReplaceReceiptsAsync(IReadOnlyList<(FoundReceipt Found, StoredReceipt Next)> receipts, CancellationToken cancel)
             => throw new IOException("Injected.");
