@@ -34,6 +34,9 @@ public abstract class SagaBlueprint
     /// <summary>The records that the steps of a class emit.</summary>
     internal virtual IEnumerable<Type> EventTypes => [];
 
+    /// <summary>Null for a definition in JSON.</summary>
+    internal virtual Type? InputType => null;
+
     /// <summary>The results that the lambdas of a class can read.</summary>
     internal virtual ResultTypes Results => throw new NotSupportedException();
 
@@ -248,6 +251,8 @@ internal sealed class SagaBlueprint<TInput>(
         => steps.SelectMany(step => step.Signals).DistinctBy(signal => signal.Name);
 
     internal override IEnumerable<Type> EventTypes => steps.Select(step => step.EventType).OfType<Type>().Distinct();
+
+    internal override Type InputType => typeof(TInput);
 
     internal override ResultTypes Results { get; } = ListResults(steps);
 

@@ -23,7 +23,7 @@ internal static class SecretMarks
                 return RequestJson.WithList(written, SecretJson.Read(json, type, ActorsJson.Stored)!);
             }
 
-            var marks = Mark(tree, shape) + (written is null ? 0 : CopyMarks(OtherForms.Parse(written), tree));
+            var marks = DeclaredSecrets.Mark(tree, shape) + (written is null ? 0 : CopyMarks(OtherForms.Parse(written), tree));
             return marks > 0 ? tree!.ToJsonString(ActorsJson.Stored) : json;
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or ArgumentException)
@@ -61,8 +61,8 @@ internal static class SecretMarks
     private static int CopyMarks(JsonNode? written, JsonNode? sent)
     {
         var secrets = MembersOf(written).Where(member => IsMark(member.Owner[member.Name])).Select(member => member.Path).ToHashSet();
-        var marks = MembersOf(sent).Where(member => secrets.Contains(member.Path)).ToList().Sum(member => Mark(member.Owner, member.Name));
-        return marks + ExpandShortForms(written, sent);
+        var unmarked = MembersOf(sent).Where(member => secrets.Contains(member.Path)).ToList();
+        return unmarked.Sum(member => DeclaredSecrets.Mark(member.Owner, member.Name)) + ExpandShortForms(written, sent);
     }
 
     /// <summary>A converter can read a single value and write an object with a secret. Only that object has a place for the mark.</summary>
@@ -99,25 +99,6 @@ internal static class SecretMarks
     {
         if (!member.IsRead || !members.TryGetPropertyValue(member.Name, out var value)) return false;
         return member.IsNeverWritten || HasUnwrittenMember(value, JsonShape.Of(member.Type));
-    }
-
-    /// <summary>Returns the number of new marks.</summary>
-    private static int Mark(JsonNode? node, JsonShape? shape) => (node, shape) switch
-    {
-        (JsonObject members, { Kind: JsonTypeInfoKind.Object }) => shape.ShapeOf(members).Members.Sum(member => Mark(members, member)),
-        (JsonObject entries, { Kind: JsonTypeInfoKind.Dictionary }) => entries.Sum(entry => Mark(entry.Value, shape.Item)),
-        (JsonArray items, { Kind: JsonTypeInfoKind.Enumerable }) => items.Sum(item => Mark(item, shape.Item)),
-        _ => 0,
-    };
-
-    private static int Mark(JsonObject members, MemberShape member)
-        => member.IsSecret ? Mark(members, member.Name) : Mark(members[member.Name], member.Shape);
-
-    private static int Mark(JsonObject members, string name)
-    {
-        if (members[name] is not { } value || IsMark(value)) return 0;
-        members[name] = new JsonObject { [SecretJson.Member] = value.DeepClone() };
-        return 1;
     }
 
     private static bool IsMark(JsonNode? value) => value is JsonObject { Count: 1 } members && members.ContainsKey(SecretJson.Member);

@@ -3,6 +3,7 @@ using Actors.Memory;
 using Actors.Pausing;
 using Actors.Placement;
 using Actors.Records;
+using Actors.Secrets;
 using Actors.Storage;
 using Actors.Sweeping;
 using Microsoft.Extensions.DependencyInjection;
@@ -38,6 +39,7 @@ internal static class KernelServices
         silo.Services.AddLifecycle();
         silo.Services.AddStartChecks();
         silo.Services.AddMemoryGuard();
+        silo.AddSecrets();
     }
 
     private static void AddMetadata(this ISiloBuilder silo)

@@ -19,7 +19,7 @@ internal static class CommandIdentities
         CommandCall call, EntityType type, TimeSpan retention, Func<StoredReceipt, CommandReply> read, string? caller)
     {
         var command = type.FindCommand(call.Command);
-        var identity = new RequestIdentity<CommandReply>(call.RequestId!, HashOf(call), retention, EntityReceipts.Write, read)
+        var identity = new RequestIdentity<CommandReply>(call.RequestId!, HashOf(call), retention, EntityReceipts.Write, ReadMarked)
         {
             HadHash = hash => HasForm(hash, call, command) || LegacyRequests.HadHash(hash, call, type),
         };
@@ -35,6 +35,13 @@ internal static class CommandIdentities
             BodyHash = HashOf(calls[0]),
             Others = [.. calls[1..].Select(renamed => (renamed.RequestId!, HashOf(renamed)))],
         };
+
+        // A member of the reply may have become a secret since it was stored.
+        CommandReply ReadMarked(StoredReceipt receipt)
+        {
+            var reply = read(receipt);
+            return reply is CommandReply.Done done ? done with { Body = DeclaredSecrets.Mark(done.Body, command?.ReplyType) } : reply;
+        }
     }
 
     private static Guid HashOf(CommandCall call)

@@ -1,4 +1,5 @@
 using Actors.Attempts;
+using Actors.Contracts;
 using Actors.Hosting;
 using Actors.Records;
 using Actors.Storage;
@@ -9,7 +10,7 @@ namespace Actors.Jobs;
 
 /// <summary>Lists and counts jobs. Runs on the silo that receives the call.</summary>
 [StatelessWorker(maxLocalWorkers: 16), Reentrant, GrainType(GrainTypes.JobIndex)]
-internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : WorkerGrain, IJobIndexGrain
+internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses, JobClasses classes) : WorkerGrain, IJobIndexGrain
 {
     private static readonly Refusal TooManyToCheck = new(
         ActorsErrorCode.InvalidRequest,
@@ -36,7 +37,7 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : Wor
         var page = await RecordListing.PageAsync(rows, order, request.Limit, scannedMax, Find, search.IsOwn);
         var paused = await FindPausedAsync(page.Items);
         var jobs = page.Items.Select(
-            found => JobDescriptions.Summarize(found.Key, found.Job, new ClassFacts(paused.Contains(found.Key.Kind), IsMissing: false)));
+            found => JobDescriptions.Summarize(found.Key, Marked(found), new ClassFacts(paused.Contains(found.Key.Kind), IsMissing: false)));
         return new Page<JobDescription>([.. jobs], page.NextCursor);
 
         Found? Find(StoredRecord row) => search.Match(row) is { } job ? new Found(row.Key, job) : null;
@@ -60,6 +61,13 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses) : Wor
 
         var statuses = request.Status is { } only ? [only] : JobFacets.All;
         return new Page<JobCount>([.. statuses.Select(status => new JobCount(status, counts.GetValueOrDefault(status)))]);
+    }
+
+    /// <summary>A summary cuts the input off, so its secrets cannot be found later.</summary>
+    private JobState Marked(Found found)
+    {
+        var type = classes.Find(JobRules.NameOf(found.Key.Kind))?.Input;
+        return found.Job with { Input = new JsonText(DeclaredSecrets.Mark(found.Job.Input.Text, type)) };
     }
 
     /// <summary>Returns null if there are too many.</summary>

@@ -35,5 +35,7 @@ internal sealed class SagaReplies(RecordKey key, SagaCommitter committer, SagaRe
         : SagaDescriptions.WithoutPlan(key.Key, saga, registry.ExplainMissing(saga));
 
     private ImmutableArray<SagaCall> CallsOf(SagaState saga)
-        => registry.BlueprintOf(saga) is { } blueprint ? OpenCalls.Describe(key.Key, saga, blueprint, committer.Options) : [];
+        => registry.BlueprintOf(saga) is { } blueprint
+            ? OpenCalls.Describe(key.Key, SagaSecrets.Mark(saga, blueprint), blueprint, committer.Options)
+            : [];
 }
