@@ -17,7 +17,9 @@ internal sealed class TenantHeader : IStartupFilter
 
     private static async Task EnterAsync(HttpContext http, RequestDelegate next)
     {
-        using var context = ActorsContext.Set(Key, http.Request.Headers["Story-Tenant"]);
+        // A request without the header is an operator's.
+        string? tenant = http.Request.Headers["Story-Tenant"];
+        using var context = tenant is null ? null : ActorsContext.Set(Key, tenant);
         await next(http);
     }
 }

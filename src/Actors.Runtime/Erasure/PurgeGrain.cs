@@ -187,9 +187,15 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
     /// <summary>A filter selects what the tenant's list shows. A tag also reaches sagas without an owner.</summary>
     private async Task<Page<SagaDescription>> ListRemainingAsync(PurgeState state)
     {
-        if (state.Tagged is null) ActorsContext.OfCaller(state.Tenant).Enter();
-        var page = await ListAsync(state.Remaining!);
-        return page with { Items = page.Items.RemoveAll(saga => Tenants.IsForeign(saga.Context?.Tenant, state.Tenant)) };
+        // A tenant's list reads only the work that has its tag, which work with an earlier form of the context lacks.
+        var filter = state.Remaining!;
+        if (state.Tagged is null) ActorsContext.OfCaller(filter.Tag is null ? state.Tenant : null).Enter();
+        var page = await ListAsync(filter);
+        return page with { Items = [.. page.Items.Where(IsReached)] };
+
+        bool IsReached(SagaDescription saga) => state.Tagged is null
+            ? Tenants.Lists(state.Tenant, saga.Context?.Tenant, saga.Tags)
+            : !Tenants.IsForeign(saga.Context?.Tenant, state.Tenant);
     }
 
     private static PurgeTarget TargetOf(SagaDescription saga) => new(SagaKeys.Kind(saga.Definition), saga.Id);

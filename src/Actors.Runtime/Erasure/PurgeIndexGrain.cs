@@ -51,6 +51,7 @@ internal sealed class PurgeIndexGrain(StoreListings store) : WorkerGrain, IPurge
         Input = "",
         StartedAt = job.StartedAt,
         UpdatedAt = job.ChangedAt,
+        Tags = job.Tags,
         Context = job.Metadata?.Context,
     };
 

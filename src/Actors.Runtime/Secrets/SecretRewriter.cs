@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Actors.Records;
 using Actors.Storage;
 using Microsoft.Extensions.Logging;
@@ -38,10 +37,10 @@ internal sealed partial class SecretRewriter(StoreListings listings, StoreRecord
     /// <summary>Returns whether the row has lacked a mark. If it is busy or has changed, the next pass tries again.</summary>
     private async Task<bool> RewriteAsync(StoredRecord row, DateTimeOffset now)
     {
+        if (Mark(row, now) is not { } marked) return false;
+        if (marked.IsBusy) return true;
         try
         {
-            if (_marks.Mark(row, now) is not { } marked) return false;
-            if (marked.IsBusy) return true;
             await store.CommitAsync(new RecordWrite
             {
                 Key = row.Key,
@@ -55,11 +54,25 @@ internal sealed partial class SecretRewriter(StoreListings listings, StoreRecord
             });
             return true;
         }
-        catch (Exception exception) when (exception is JsonException or ArgumentException or RecordFaultException)
+        catch (Exception exception) when (exception is ArgumentException or WriteFailedException)
         {
-            // A row that cannot be read, or would be too large, must not stop the others.
+            // One row that the store refuses must not stop the others. Only one that is too large is refused again.
             LogNotRewritten(row.Key, exception.GetType().Name);
-            return false;
+            return exception is WriteFailedException;
+        }
+    }
+
+    private MarkedRow? Mark(StoredRecord row, DateTimeOffset now)
+    {
+        try
+        {
+            return _marks.Mark(row, now);
+        }
+        catch (Exception exception)
+        {
+            // A damaged row can fail in any way, and must not stop the others.
+            LogNotRewritten(row.Key, exception.GetType().Name);
+            return null;
         }
     }
 

@@ -7,7 +7,7 @@ namespace Actors.Storage.Sqlite;
 /// Clears the unused middle of the file's pages, where SQLite leaves copies of the rows that it has moved. README.md in this folder has
 /// the safety argument.
 /// </summary>
-/// <remarks>Dispose it after the connections. On Unix, closing any handle of a file releases all locks that the process has on it.</remarks>
+/// <remarks>Dispose it after the connections. On Unix, closing any handle of a file releases all of the process's locks on it.</remarks>
 internal sealed class PageGaps(string path, SqliteThread writer) : IDisposable
 {
     /// <summary>Commits wait while this many pages are cleared.</summary>

@@ -106,7 +106,8 @@ internal sealed partial class RecordIndexBuilder(PostgresStorageOptions options,
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Adding the indexes for jobs and tenants to the database '{Database}' in the background. This waits for open transactions.")]
+        Message = "Adding the indexes for jobs and tenants to the database '{Database}' in the background. "
+            + "This waits for open transactions.")]
     private partial void LogBuilding(string database);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The database '{Database}' has the indexes for jobs and tenants.")]

@@ -177,7 +177,7 @@ public abstract class SupersededMessageSpec(BooksHost app)
 
     private void Add(Books books, string word)
     {
-        using var tenant = ActorsContext.SetTenant(word.Length > 2 ? word[2..] : null);
+        using var tenant = word.Length > 2 ? ActorsContext.SetTenant(word[2..]) : ActorsContext.Leave();
         if (word[0] == 'C') books.CancelJob<Memo>(_key);
         else books.Enqueue(Memo(word[..2]), new JobOptions { Key = _key, Replace = word[0] == 'R' });
     }

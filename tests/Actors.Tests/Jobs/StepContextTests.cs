@@ -39,7 +39,7 @@ public sealed class StepContextTests(JobHost host)
     {
         SagaHandle saga;
         var sagas = host.Host.Client.Sagas;
-        using (ActorsContext.Set("tenant", tenant)) saga = await sagas.StartAsync<Onboard>(NewId(), new Letter(), null, Cancel);
+        using (Tenancy.MarketTest.Enter(tenant)) saga = await sagas.StartAsync<Onboard>(NewId(), new Letter(), null, Cancel);
         await Eventually.HoldsAsync(async () => (await saga.DescribeAsync(Cancel)).Step == "confirm");
 
         using (ActorsContext.Set("user", "operator")) await saga.CancelAsync(cancellationToken: Cancel);

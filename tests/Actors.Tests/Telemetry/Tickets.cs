@@ -20,7 +20,7 @@ internal static class Tickets
     /// <summary>Starts work in the context of a tenant.</summary>
     internal static Task As(string tenant, Func<Task> start)
     {
-        using (ActorsContext.Set("tenant", tenant == Nobody ? null : tenant)) return start();
+        using (tenant == Nobody ? ActorsContext.Leave() : ActorsContext.SetTenant(tenant)) return start();
     }
 
     internal static Task MarkAsync(ActorsTestHost host, string id, string tenant, ExecuteOptions? options = null)

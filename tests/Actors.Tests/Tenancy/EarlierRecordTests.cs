@@ -1,7 +1,9 @@
 using Actors.Entities;
 using Actors.Jobs;
 using Actors.Sagas;
+using Actors.Storage;
 using Actors.Tests.Jobs;
+using Microsoft.Extensions.DependencyInjection;
 using static Actors.Tests.Tenancy.Market;
 
 namespace Actors.Tests.Tenancy;
@@ -93,6 +95,27 @@ public sealed class EarlierRecordTests : MarketTest
         await RefusesAsync("bolt", () => Client.Sagas.Get<TopUp>("1").DescribeAsync());
         await RefusesAsync("bolt", () => Calls.ReadAsync(ReadDoor.Client, "purse"));
         Assert.Single((await As("acme", () => Client.Sagas.ListAsync(new ListSagas { Tag = "tenantId:acme" }))).Items);
+    }
+
+    [Fact]
+    public async Task A_tenants_purge_by_a_tag_reaches_its_work_that_lacks_the_tenants_tag()
+    {
+        string[] tags = ["tag:customer:7", "tag:tenantId:acme"];
+        var store = Host.Services.GetRequiredService<RecordStore>();
+        foreach (var tenant in new[] { "acme", "bolt" })
+        {
+            await As(tenant, () => Client.Sagas.StartAsync(tenant, new AppealInput("same"), ["customer:7"]));
+            await Client.Sagas.Get<Appeal>(tenant).TerminateAsync(cancellationToken: Cancel);
+        }
+
+        var row = (await store.ReadAsync(RecordKey.Create("saga/market-appeal", "acme"), Cancel)).Record!;
+        var copy = new RecordWrite { Key = RecordKey.Create(row.Key.Kind, "earlier"), Action = WriteAction.Insert, ExpectedVersion = 0 };
+        await store.CommitAsync(copy with { State = row.State, Status = row.Status, Tags = [.. tags] });
+
+        var result = await As("acme", () => Client.Sagas.PurgeAsync(new ListSagas { Tag = "customer:7" }));
+
+        Assert.Equal(2, result.Purged);
+        Assert.False((await Client.Sagas.Get<Appeal>("bolt").DescribeAsync(Cancel)).IsPurged);
     }
 
     /// <summary>Copies the row of a tenant's job with another key.</summary>

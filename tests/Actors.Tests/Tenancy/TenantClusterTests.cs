@@ -46,12 +46,13 @@ public sealed class TenantClusterTests : IAsyncLifetime
 
     [Theory]
     [InlineData("acme")]
+    [InlineData("")]
     [InlineData(null)]
     public async Task The_cancellation_of_a_missing_job_is_dropped_while_no_silo_has_its_class(string? tenant)
     {
         var contexts = _cluster.Silos[0].ServiceProvider.GetRequiredService<IDbContextFactory<MarketDb>>();
         await using var db = await contexts.CreateDbContextAsync(Cancel);
-        using (ActorsContext.SetTenant(tenant)) db.CancelJob<Unstaffed>("remind-7");
+        using (Enter(tenant)) db.CancelJob<Unstaffed>("remind-7");
 
         await db.SaveChangesAsync(Cancel);
 

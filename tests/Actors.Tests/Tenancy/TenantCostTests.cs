@@ -13,8 +13,7 @@ namespace Actors.Tests.Tenancy;
 /// <summary>The database reads little for a small tenant beside a large one, and for a page of the large one.</summary>
 public sealed class TenantCostTests(SharedPostgres postgres)
 {
-    private static readonly int Large = int.Parse(Environment.GetEnvironmentVariable("LARGE") ?? "20000");
-
+    private const int Large = 20_000;
     private const string Entities = "entity/purse";
     private const string Jobs = "saga/chore";
     private const string Index = "0123456789abcdef";
@@ -27,7 +26,7 @@ public sealed class TenantCostTests(SharedPostgres postgres)
     public async Task Reads_cost_what_the_tenant_has(string provider)
     {
         using var copy = await StoreCopy.EmptyAsync(provider, postgres);
-        await FillAsync(copy);
+        await FillAsync(copy, Large);
         var before = await CountReadRowsAsync(copy);
         long steps = 0;
 
@@ -69,38 +68,30 @@ public sealed class TenantCostTests(SharedPostgres postgres)
         var entities = new RecordQuery { Kind = Entities, Status = "present", Viewer = "tenant:small" };
         foreach (var query in new[] { entities, entities with { Tag = "news" }, entities with { Status = null } })
         {
-            Assert.Equal(["open", .. Own], KeysOf(await Timed("list", database.ListAsync(query, Cancel))));
-            Assert.Equal(4, await Timed("count", database.CountAsync(query, Cancel)));
+            Assert.Equal(["open", .. Own], KeysOf(await database.ListAsync(query, Cancel)));
+            Assert.Equal(4, await database.CountAsync(query, Cancel));
         }
 
-        var found = await Timed("query", driver.Entries.ReadAsync(AllEntries("tenant:small") with { Counts = true, IsDescending = true }, Cancel));
+        var found = await driver.Entries.ReadAsync(AllEntries("tenant:small") with { Counts = true, IsDescending = true }, Cancel);
         Assert.Equal([.. Own.Reverse(), "open"], KeysOf(found.Page.Records));
         Assert.Equal(4, found.Count);
 
         var jobs = new RecordQuery { Kind = Jobs, Tag = "tag:news", Viewer = "tag:tenant:small" };
-        Assert.Equal(Own, KeysOf(await Timed("jobs", database.ListAsync(jobs, Cancel))));
+        Assert.Equal(Own, KeysOf(await database.ListAsync(jobs, Cancel)));
         Assert.Equal(Own, KeysOf(await database.ListAsync(jobs with { Tag = null, Status = "job-scheduled" }, Cancel)));
-        Assert.Equal(3, Assert.Single(await Timed("jobcount", database.CountByStatusAsync(jobs, Cancel))).Count);
-        Assert.Equal(Own.Reverse(), KeysOf((await Timed("newest", driver.Starts!.ListAsync(Newest(jobs), Cancel))).Records));
+        Assert.Equal(3, Assert.Single(await database.CountByStatusAsync(jobs, Cancel)).Count);
+        Assert.Equal(Own.Reverse(), KeysOf((await driver.Starts!.ListAsync(Newest(jobs), Cancel)).Records));
         Assert.Equal(3, await driver.Starts.CountAsync(Newest(jobs), Cancel));
-    }
-
-    private static async Task<T> Timed<T>(string name, Task<T> task)
-    {
-        var watch = System.Diagnostics.Stopwatch.StartNew();
-        var result = await task;
-        File.AppendAllText("/tmp/leaks/times", $"{name} {watch.Elapsed.TotalMilliseconds:F1}; ");
-        return result;
     }
 
     private static async Task ReadPagesOfLargeTenantAsync(IRecordDatabase database)
     {
         var driver = IStoreDriver.Of(database);
         var jobs = new RecordQuery { Kind = Jobs, Viewer = "tag:tenant:large", Limit = 10 };
-        Assert.Equal(10, (await Timed("L-jobs", database.ListAsync(jobs with { Tag = "tag:news" }, Cancel))).Count);
+        Assert.Equal(10, (await database.ListAsync(jobs with { Tag = "tag:news" }, Cancel)).Count);
         Assert.Empty(await database.ListAsync(jobs with { Status = "job-failed" }, Cancel));
-        Assert.Equal(10, (await Timed("L-newest", driver.Starts!.ListAsync(Newest(jobs), Cancel))).Records.Count);
-        Assert.Equal(10, (await Timed("L-query", driver.Entries.ReadAsync(AllEntries("tenant:large"), Cancel))).Page.Records.Count);
+        Assert.Equal(10, (await driver.Starts!.ListAsync(Newest(jobs), Cancel)).Records.Count);
+        Assert.Equal(10, (await driver.Entries.ReadAsync(AllEntries("tenant:large"), Cancel)).Page.Records.Count);
     }
 
     private static StartQuery Newest(RecordQuery jobs) => new(jobs, ["job-scheduled"], RecordOrder.NewestFirst);
@@ -111,9 +102,8 @@ public sealed class TenantCostTests(SharedPostgres postgres)
     private static IEnumerable<string> KeysOf(IEnumerable<StoredRecord> rows) => rows.Select(row => row.Key.Key);
 
     /// <summary>Both tenants have entities and jobs with one tag. One entity and one job have no owner.</summary>
-    private static async Task FillAsync(StoreCopy copy, int large = 0)
+    private static async Task FillAsync(StoreCopy copy, int large)
     {
-        if (large == 0) large = Large;
         await copy.MigrateAsync();
         var (begin, end, lead, now) = copy.Postgres is null ? ("json_array(", ")", "char(1)", "0") : ("array[", "]", "chr(1)", "now()");
         await copy.QueryAsync(

@@ -92,6 +92,18 @@ public sealed class VisitorTests : MarketTest
     }
 
     [Fact]
+    public void An_outbox_that_finds_no_tenant_for_a_message_leaves_it_a_visitors()
+        => Assert.Equal(Nobody, ActorsContext.Empty.WithTenant(null).With(Tenants.Name, null).Caller);
+
+    [Fact]
+    public async Task A_load_balancer_is_a_visitor_and_learns_that_the_node_is_ready()
+    {
+        using var response = await Host.Http.RequestAsync(HttpMethod.Get, "/readyz", body: null, (TenantHeader, Visitor));
+
+        Assert.True(response.IsSuccessStatusCode);
+    }
+
+    [Fact]
     public async Task What_a_visitor_creates_is_open_to_all()
     {
         foreach (var tenant in new[] { Nobody, "acme", Nobody }) await DropAsync(tenant, "1", "token");

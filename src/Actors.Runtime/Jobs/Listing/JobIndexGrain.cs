@@ -36,8 +36,8 @@ internal sealed class JobIndexGrain(StoreListings store, JobPauses pauses, JobCl
         var scannedMax = request.IsNewestFirst ? WorkSearch.ScannedMax : RecordListing.ScannedMax;
         var page = await RecordListing.PageAsync(rows, order, request.Limit, scannedMax, Find, search.IsOwn);
         var paused = await FindPausedAsync(page.Items);
-        var jobs = page.Items.Select(
-            found => JobDescriptions.Summarize(found.Key, Marked(found), new ClassFacts(paused.Contains(found.Key.Kind), IsMissing: false)));
+        var jobs = page.Items.Select(found => JobDescriptions.Summarize(
+            found.Key, Marked(found), new ClassFacts(paused.Contains(found.Key.Kind), IsMissing: false)));
         return new Page<JobDescription>([.. jobs], page.NextCursor);
 
         Found? Find(StoredRecord row) => search.Match(row) is { } job ? new Found(row.Key, job) : null;
