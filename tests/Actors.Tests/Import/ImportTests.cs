@@ -92,7 +92,7 @@ public sealed class ImportTests(SharedPostgres postgres) : IAsyncLifetime
 
         Assert.Equal(5, before.Count);
         Assert.Equal(before, await _target.QueryAsync(kept));
-        Assert.Equal(["6"], await _target.QueryAsync("select value from meta where key in ('schema', 'backup_at', 'members')"));
+        Assert.Equal(["7"], await _target.QueryAsync("select value from meta where key in ('schema', 'backup_at', 'members')"));
     }
 
     [Fact]

@@ -47,10 +47,10 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [InlineData(OldSqlite, "4")]
-    [SecondTierData(OldPostgres, "6")]
-    [InlineData("0.7.0/sqlite.db.gz", "4")]
-    [SecondTierData("0.7.0/postgres.sql.gz", "6")]
+    [InlineData(OldSqlite, "5")]
+    [SecondTierData(OldPostgres, "7")]
+    [InlineData("0.7.0/sqlite.db.gz", "5")]
+    [SecondTierData("0.7.0/postgres.sql.gz", "7")]
     public async Task A_migrated_store_has_a_number_that_earlier_releases_refuse(string store, string version)
     {
         using var copy = await StoreCopy.OfAsync(store, postgres);
@@ -131,7 +131,7 @@ public sealed class MigrationTests(SharedPostgres postgres)
         Assert.Equal(["3"], await copy.QueryAsync(Version));
         await copy.MigrateAsync();
 
-        Assert.Equal(["6"], await copy.QueryAsync(Version));
+        Assert.Equal(["7"], await copy.QueryAsync(Version));
         Assert.Equal(events, await copy.QueryAsync(Events));
     }
 
@@ -160,9 +160,9 @@ public sealed class MigrationTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [InlineData(OldSqlite, "5")]
+    [InlineData(OldSqlite, "6")]
     [InlineData(OldSqlite, "-1")]
-    [SecondTierData(OldPostgres, "7")]
+    [SecondTierData(OldPostgres, "8")]
     [SecondTierData(OldPostgres, "4b")]
     public async Task An_unknown_version_is_refused_before_any_database_is_written(string store, string version)
     {
