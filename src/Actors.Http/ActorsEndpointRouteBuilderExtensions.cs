@@ -157,7 +157,7 @@ public static class ActorsEndpointRouteBuilderExtensions
         }
     });
 
-    private static Refusal? RefusalOf(Exception exception) => exception switch
+    private static Refusal? RefusalOf(Exception exception) => exception.Unwrap() switch
     {
         ActorsException refused => refused.Refusal,
 

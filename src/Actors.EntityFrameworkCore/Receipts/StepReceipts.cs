@@ -80,7 +80,7 @@ internal sealed class StepReceipts(
         {
             return await SaveAsync(work).ConfigureAwait(false);
         }
-        catch (StepRefusedException refusal)
+        catch (Exception thrown) when (thrown.Unwrap() is StepRefusedException refusal)
         {
             // No undo follows, so only this receipt stops an attempt that arrives late.
             await locked.DropWorkAsync().ConfigureAwait(false);

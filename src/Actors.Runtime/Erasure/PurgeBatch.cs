@@ -29,7 +29,7 @@ internal sealed class PurgeBatch(
         var clearings = new Dictionary<RecordKey, Clearing>();
         foreach (var keys in targets.Select(target => RecordKey.Create(target.Kind, target.Key)).Chunk(CallsMax))
         {
-            await Task.WhenAll(keys.Select(key => UndecryptableEntities.EmptyAsync(rows, key, request, cancellationToken)));
+            await Task.WhenAll(keys.Select(key => UnreadableRecords.EmptyAsync(rows, key, request, time, cancellationToken)));
             var calls = keys.Select(key => ClearAsync(key, request, cancellationToken));
             foreach (var (key, clearing) in keys.Zip(await Task.WhenAll(calls))) clearings.Add(key, clearing);
         }

@@ -142,11 +142,14 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
             if (await ends.HadEndedAsync(saga)) ended.Add(TargetOf(saga));
         }
 
+        // A purge by tag counts all that is left at its end.
+        var countsSkipped = page.NextCursor is null && state.Tagged is null;
+        var skipped = countsSkipped ? await UnreadableRecords.CountSkippedAsync(store, state.Remaining!, SiloEnding) : 0;
         var next = state with
         {
             Remaining = page.NextCursor is { } cursor ? state.Remaining! with { Cursor = cursor } : null,
             Batch = [.. ended],
-            Result = state.Result with { Unfinished = state.Result.Unfinished + page.Items.Length - ended.Count },
+            Result = state.Result with { Unfinished = state.Result.Unfinished + page.Items.Length - ended.Count + skipped },
         };
         await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
     }
@@ -231,7 +234,7 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
     // A saga that an unfinished purge has cleared no longer matches the filter, but its events may still have their contents.
     private ValueTask<bool> HasEarlierAsync(PurgeState own)
         => RecordScans.ByKey(store, new RecordQuery { Kind = PurgeRequest.Kind }, SiloEnding)
-            .Select(row => PurgeState.Type.Read(row))
+            .ReadEach(store, row => PurgeState.Type.Read(row))
             .Where(other => other.Batch.Any(target => target.Kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal)))
             .AnyAsync(other => other.StartedAt < own.StartedAt);
 

@@ -76,7 +76,7 @@ internal sealed class PendingCommand<TState, TReply>(
     {
         try
         {
-            type.RequireOwn(image.State, Metadata?.Context?.Tenant);
+            type.RequireOwn(image.State, Metadata?.Context?.Caller);
             (_decision, _thrown) = (decide(image, now), null);
         }
         catch (Exception exception)

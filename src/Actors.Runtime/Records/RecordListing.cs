@@ -31,7 +31,8 @@ internal static class RecordListing
 
         // What a tenant's list leaves out may be another tenant's.
         var isUnrestricted = Tenants.Current is null;
-        return await PageAsync(records, RecordOrder.ByKey, query.Limit, ScannedMax, describe, isOwn: _ => isUnrestricted);
+        return await PageAsync(
+            records, RecordOrder.ByKey, query.Limit, ScannedMax, row => store.ReadOrSkip(row, describe), isOwn: _ => isUnrestricted);
     }
 
     /// <summary>

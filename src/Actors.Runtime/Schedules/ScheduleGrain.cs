@@ -27,6 +27,8 @@ internal sealed partial class ScheduleGrain(
 
     protected override bool IsSpent => !Cell.Image.Exists;
 
+    protected override bool DeletesUnreadable => true;
+
     private string Name => Key.Key;
 
     private SagaWatch Watch => field ??= new SagaWatch(earlierRuns, ContinueAsync, logger);
@@ -46,7 +48,7 @@ internal sealed partial class ScheduleGrain(
     public Task<ScheduleReply> ActAsync(ActOnSchedule action, CancellationToken cancellationToken)
         => ServeAsync(() => ActOnOwnAsync(action, cancellationToken), Refuse);
 
-    public Task<bool> DeleteAsync(CancellationToken cancellationToken) => ServeAsync(DeleteOwnAsync, Throw);
+    public Task<bool> DeleteAsync(CancellationToken cancellationToken) => DeleteAnyAsync(() => ServeAsync(DeleteOwnAsync, Throw));
 
     public Task<bool> DeleteIfAsync(long version, CancellationToken cancellationToken)
         => ServeAsync(() => Cell.DeleteIfAsync(state => state.Revision == version, ScheduleMachine.Delete), Throw);
@@ -68,6 +70,8 @@ internal sealed partial class ScheduleGrain(
     // A slow target must not delay the sweeper, which wakes all timers too. The row stays due until the work is recorded.
     public override Task WakeAsync(CancellationToken cancellationToken)
     {
+        // The sweeper must learn of a row that cannot be read.
+        _ = Cell;
         _ = Work();
         return Task.CompletedTask;
     }
@@ -178,8 +182,19 @@ internal sealed partial class ScheduleGrain(
         if (outcome.Sends is not { } send) return false;
 
         var result = await SendAsync(send);
-        Report(await Cell.ExecuteAsync((image, now) => ScheduleMachine.Record(image, send.Run.Id, result, now)));
+        try
+        {
+            await RecordAsync(result);
+        }
+        catch (RecordFaultException fault) when (fault.IsRefused && result.Refusal is { } refusal)
+        {
+            await RecordAsync(result with { Refusal = refusal with { Detail = RecordFaults.TextNotStored } });
+        }
+
         return true;
+
+        async Task RecordAsync(AttemptResult attempt)
+            => Report(await Cell.ExecuteAsync((image, now) => ScheduleMachine.Record(image, send.Run.Id, attempt, now)));
     }
 
     private async Task<bool> MayBeginRunAsync()

@@ -27,12 +27,14 @@ internal sealed record JobConditions(ListJobs List, ImmutableArray<JobStatus> St
 /// <summary>Finds the jobs of one filter. An index gives the candidates, and <see cref="Match"/> checks all conditions.</summary>
 internal sealed class JobSearch
 {
+    private readonly StoreListings _store;
     private readonly JobConditions _filter;
     private readonly string? _tenant = Tenants.Current;
 
     private JobSearch(
         StoreListings store, JobConditions filter, IReadOnlyList<string>? kinds, bool hasLegacyRows, CancellationToken cancellation)
     {
+        _store = store;
         _filter = filter;
         HasLegacyRows = hasLegacyRows;
         var list = filter.List;
@@ -118,7 +120,7 @@ internal sealed class JobSearch
         if (!WorkRows.IsJob(row) || !row.Key.Key.StartsWith(Query.KeyPrefix, StringComparison.Ordinal)) return null;
         if (list.Tag is { } tag && !row.Tags.Contains(WorkRows.TagOfUser(tag))) return null;
 
-        var job = JobState.Type.Read(row);
+        if (_store.ReadOrSkip(JobState.Type, row) is not { } job) return null;
         if (!_filter.Statuses.Contains(job.Status) || !Tenants.Lists(_tenant, job.Context.Tenant, job.Tags)) return null;
         if (job.StartedAt < _filter.StartedFrom || job.StartedAt >= _filter.StartedBefore) return null;
         if (list.Code is { } code && JobDescriptions.ErrorOf(job)?.Code != code) return null;

@@ -73,7 +73,7 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
     {
         if (!WorkRows.IsSaga(row) || !row.Key.Key.StartsWith(request.Prefix, StringComparison.Ordinal)) return null;
         if (UserTag is { } tag && !row.Tags.Contains(tag)) return null;
-        var state = SagaState.Type.Read(row);
+        if (store.ReadOrSkip(SagaState.Type, row) is not { } state) return null;
         if (!Tenants.Lists(_tenant, state.Context.Tenant, state.Tags)) return null;
         if (state.StartedAt < request.StartedFrom || state.StartedAt >= request.StartedBefore) return null;
         if (request.Code is { } code && SagaDescriptions.ErrorOf(state)?.Code != code) return null;
