@@ -33,6 +33,8 @@ internal static class PostgresMembershipSchema
         create table OrleansQuery (QueryKey text primary key, QueryText text not null);
         """;
 
+    private const string DropTables = $"drop table {Name}.schema_version, {Name}.silo, {Name}.cluster_version, {Name}.OrleansQuery";
+
     private const string IsSilo = "deployment_id = @DeploymentId and address = @Address and port = @Port and generation = @Generation";
 
     private const string Read = """
@@ -87,7 +89,7 @@ internal static class PostgresMembershipSchema
             // Check first, so that a silo needs no permission to create tables if the schema exists.
             const string read = $"select version from {Name}.schema_version";
             var found = await ScalarAsync(connection, HasVersion, cancellationToken).ConfigureAwait(false) is string
-                ? (int)(await ScalarAsync(connection, read, cancellationToken).ConfigureAwait(false))!
+                ? (int?)await ScalarAsync(connection, read, cancellationToken).ConfigureAwait(false)
                 : 0;
             if (found > Version)
             {
@@ -96,7 +98,9 @@ internal static class PostgresMembershipSchema
                     + $"but this program only supports versions up to {Version}. Run the newer program.");
             }
 
-            if (found == 0) await CreateAsync(connection, cancellationToken).ConfigureAwait(false);
+            // A tool has emptied the tables, as Respawn does between tests. The provider's queries were rows too.
+            if (found is null) await ScalarAsync(connection, DropTables, cancellationToken).ConfigureAwait(false);
+            if (found is null or 0) await CreateAsync(connection, cancellationToken).ConfigureAwait(false);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
         }
     }

@@ -116,6 +116,11 @@ internal static class PostgresSchema
         // Before the number: silos of this build connect only after they have raised it.
         var silos = await EarlierSilos.FindAsync(connection, cancellationToken).ConfigureAwait(false);
         var text = await MetaAsync(connection, "schema", cancellationToken).ConfigureAwait(false);
+        if (text is null && await Sql.ScalarAsync(connection, EmptiedStore.HasRecordTable, cancellationToken).ConfigureAwait(false) is not null)
+        {
+            throw new ActorsSetupException(SchemaVersion.ExplainMissing(place, "drop the schema 'actors'")) { IsTransient = true };
+        }
+
         if (!SchemaVersion.TryParse(text, Steps.Length, out var version))
         {
             throw new ActorsSetupException(SchemaVersion.ExplainUnknown(place, text, Steps.Length))

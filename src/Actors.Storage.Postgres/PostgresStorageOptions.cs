@@ -64,6 +64,9 @@ public sealed class PostgresStorageOptions
     /// </summary>
     internal TimeSpan HalfSentAge => CommandTimeout / 4;
 
+    /// <summary>See <see cref="DatabaseHost.RenewsEmptiedStore"/>. Default: false.</summary>
+    internal bool RenewsEmptiedStore { get; private set; }
+
     /// <summary>Returns a copy that has the silo's values for what is not set.</summary>
     internal PostgresStorageOptions CompletedBy(DatabaseHost host)
     {
@@ -71,6 +74,7 @@ public sealed class PostgresStorageOptions
         completed.ClusterId ??= host.ClusterId;
         completed.AllowOtherCluster |= host.AllowOtherCluster;
         completed.AllowUnsafe |= host.AllowUnsafe;
+        completed.RenewsEmptiedStore = host.RenewsEmptiedStore;
         completed.PasswordProvider ??= host.FollowPassword(ConnectionString);
         return completed;
     }

@@ -100,6 +100,11 @@ internal static class SqliteSchema
 
         Retirement.Refuse(session, path);
         var text = Meta(session, "schema");
+        if (text is null && session.Scalar("select 1 from sqlite_schema where name = 'record'") is not null)
+        {
+            throw new ActorsSetupException(SchemaVersion.ExplainMissing($"The file '{path}'", "delete the file"));
+        }
+
         if (SchemaVersion.TryParse(text, Latest, out var version)) return version;
         throw new ActorsSetupException(SchemaVersion.ExplainUnknown($"The file '{path}'", text, Latest));
     }

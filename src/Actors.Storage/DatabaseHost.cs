@@ -9,4 +9,7 @@ internal sealed record DatabaseHost(
 {
     /// <summary>Whether the settings accept a server that may lose writes.</summary>
     internal bool AllowUnsafe { get; init; }
+
+    /// <summary>Whether emptied tables become a new store. Not in production, where a restore may be about to fill them.</summary>
+    internal bool RenewsEmptiedStore { get; init; }
 }

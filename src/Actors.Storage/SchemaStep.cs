@@ -21,6 +21,10 @@ internal static class SchemaVersion
     /// <summary>Whether a restore or an import has begun, and may still be running.</summary>
     internal static bool IsUnfinished(string? text) => Unfinished.Find(text) is not null;
 
+    internal static string ExplainMissing(string place, string removal)
+        => $"{place} has the tables of Actors, but their table 'meta' is empty or incomplete. Nothing was changed. If a restore is "
+            + $"running, wait for it. If a tool has emptied the tables, {removal} to begin a new store, or restore a backup.";
+
     internal static string ExplainUnknown(string place, string? text, int latest)
         => Unfinished.Find(text)?.Explain(place, "drop the schema 'actors' in each database")
         ?? $"{place} has schema version {text}, but this program only supports versions up to {latest}. Nothing was changed. "

@@ -20,6 +20,7 @@ internal static class DatabaseHosts
             connectionString => FollowPassword(connectionString, services))
         {
             AllowUnsafe = IsOn(configuration, "AllowUnsafe"),
+            RenewsEmptiedStore = HostKinds.Of(services) != HostKind.Production,
         };
     }
 

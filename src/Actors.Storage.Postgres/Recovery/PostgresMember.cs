@@ -27,12 +27,16 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
     private readonly PostgresStart _start;
     private readonly RecoveryWrites _writes;
     private readonly ServerCheck _check;
+    private readonly bool _renewsEmptiedStore;
+    private readonly ILogger _logger;
     private string _expectedId = "";
 
     internal PostgresMember(PostgresSources sources, PostgresStart start, PostgresStorageOptions options, TimeProvider time, ILogger logger)
     {
         _start = start;
         Place = PostgresFaults.Place(new NpgsqlConnectionStringBuilder(sources.Start.ConnectionString));
+        _renewsEmptiedStore = options.RenewsEmptiedStore;
+        _logger = logger;
         _writes = new RecoveryWrites(Place, options.HalfSentAge, logger);
         _check = new ServerCheck(Place, _writes, LastCommits, logger);
         Guard = new ServerGuard(sources, _check, Place, time, logger);
@@ -76,6 +80,7 @@ internal sealed class PostgresMember : IStoreMember, IDatabaseServer
         async Task ReadAsync(NpgsqlConnection connection, CancellationToken cancel)
         {
             facts = new DatabaseFacts((string)(await Sql.ScalarAsync(connection, Location, cancel).ConfigureAwait(false))!);
+            if (_renewsEmptiedStore) await EmptiedStore.DropAsync(connection, _logger, cancel).ConfigureAwait(false);
             if (await PostgresSchema.CheckVersionAsync(connection, cancel).ConfigureAwait(false) is null) return;
             facts = facts with
             {

@@ -1,4 +1,5 @@
 using Actors.Entities.Counters;
+using Actors.Hosting;
 using Actors.Testing;
 using Actors.Tests.Storage;
 using Microsoft.AspNetCore.Builder;
@@ -14,6 +15,15 @@ namespace Actors.Tests.Hosting;
 [SecondTier]
 public sealed class SharedDatabaseTests(SharedPostgres postgres)
 {
+    // As Respawn does.
+    private const string EmptyAllTables =
+        """
+        do $$ begin
+            execute (select 'truncate ' || string_agg(format('%I.%I', schemaname, tablename), ', ') from pg_tables
+                where schemaname like 'actors%');
+        end $$
+        """;
+
     [Fact]
     public async Task A_service_before_Actors_creates_the_database()
     {
@@ -26,7 +36,33 @@ public sealed class SharedDatabaseTests(SharedPostgres postgres)
         Assert.Equal(1, await AddOneAsync(builder));
     }
 
-    private static WebApplicationBuilder CreateCluster(string database)
+    [Fact]
+    public async Task A_test_starts_again_after_all_tables_were_emptied()
+    {
+        var database = await postgres.CreateDatabaseAsync(Cancel);
+        await AddOneAsync(CreateCluster(database).AddActorsServer());
+
+        await SqlAsync(database, EmptyAllTables);
+
+        Assert.Equal(1, await AddOneAsync(CreateCluster(database).AddActorsServer()));
+    }
+
+    [Theory]
+    [InlineData("truncate actors.meta", "Development")]
+    [InlineData(EmptyAllTables, "Production")]
+    public async Task Tables_without_their_metadata_are_otherwise_left_alone(string damage, string environment)
+    {
+        var database = await postgres.CreateDatabaseAsync(Cancel);
+        await AddOneAsync(CreateCluster(database).AddActorsServer());
+        await SqlAsync(database, damage);
+
+        var builder = CreateCluster(database, $"--environment={environment}", "--Actors:Http:AllowUnauthenticated=true");
+        var refusal = await Assert.ThrowsAsync<ActorsSetupException>(() => AddOneAsync(builder.AddActorsServer()));
+
+        Assert.Contains("'meta' is empty", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static WebApplicationBuilder CreateCluster(string database, params string[] settings)
     {
         var builder = WebApplication.CreateBuilder(
         [
@@ -36,6 +72,7 @@ public sealed class SharedDatabaseTests(SharedPostgres postgres)
             $"--Actors:Silo:Port={LoopbackPorts.Next()}",
             $"--Actors:Silo:GatewayPort={LoopbackPorts.Next()}",
             $"--ConnectionStrings:actors_postgres={database}",
+            .. settings,
         ]);
         builder.Logging.ClearProviders();
         return builder;
