@@ -49,11 +49,14 @@ internal static class RequestJson
     /// <summary>Returns only the values. They identify the request, and are what users see.</summary>
     internal static string WithoutList(string json) => Split(json).Values;
 
-    /// <summary>Returns about the length of <see cref="WithoutList"/>, without a copy.</summary>
-    internal static int LengthOfValues(string json)
+    /// <summary>Whether the values have more characters than a limit. The list does not count, because its sender never sees it.</summary>
+    internal static bool Exceeds(string json, int lengthMax)
     {
+        if (json.Length <= lengthMax) return false;
         var start = json.LastIndexOf(Start, StringComparison.Ordinal);
-        return start < 0 ? json.Length : start + 1;
+
+        // Only a text that was not written from a type can have such a long list.
+        return start < 0 || start + "}".Length > lengthMax || json.Length - start > lengthMax;
     }
 
     /// <summary>Returns a text that users see and may send again. An empty list would tell them nothing.</summary>

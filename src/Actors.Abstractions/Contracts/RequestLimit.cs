@@ -24,10 +24,10 @@ internal static class RequestLimit
         return Encoding.UTF8.GetString(text.GetBuffer().AsSpan(0, (int)text.Length));
     }
 
-    /// <summary>Returns a caller's own text. It may end with the list of <see cref="RequestJson"/>, which does not count.</summary>
+    /// <summary>Returns a caller's own text.</summary>
     /// <exception cref="ActorsException">It exceeds the limit.</exception>
     internal static string Require(string json)
-        => json is { Length: > BytesMax } && RequestJson.LengthOfValues(json) > BytesMax ? throw TooLarge() : json;
+        => json is not null && RequestJson.Exceeds(json, BytesMax) ? throw TooLarge() : json!;
 
     private static ActorsException TooLarge() => new(new Refusal(
         ActorsErrorCode.TooLarge,

@@ -117,7 +117,7 @@ internal sealed record JobRequest(string Name, string Id, string Input, DateTime
 
     private static Refusal? ValidateSize(string input)
     {
-        if (input.Length <= SagaRules.InputLengthMax) return null;
+        if (!RequestJson.Exceeds(input, SagaRules.InputLengthMax)) return null;
         return new Refusal(
             ActorsErrorCode.TooLarge,
             $"The job's input has {input.Length} characters of JSON. Use at most {SagaRules.InputLengthMax}: "

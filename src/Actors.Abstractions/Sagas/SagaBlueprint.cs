@@ -55,7 +55,7 @@ public abstract class SagaBlueprint
     public (string Input, Refusal? Refusal) ReadInput(string id, string json)
     {
         ArgumentNullException.ThrowIfNull(json);
-        if (json.Length > SagaRules.InputLengthMax)
+        if (RequestJson.Exceeds(json, SagaRules.InputLengthMax))
         {
             return ("", new Refusal(ActorsErrorCode.TooLarge, $"The input has {json.Length} characters. Use at most {SagaRules.InputLengthMax}."));
         }
@@ -85,7 +85,7 @@ public abstract class SagaBlueprint
     {
         ArgumentNullException.ThrowIfNull(json);
         if (ValidateSignal(signal) is { } unknown) return ("", unknown);
-        if (json.Length > SagaRules.InputLengthMax)
+        if (RequestJson.Exceeds(json, SagaRules.InputLengthMax))
         {
             return ("", new Refusal(ActorsErrorCode.TooLarge, $"The payload has {json.Length} characters. Use at most {SagaRules.InputLengthMax}."));
         }

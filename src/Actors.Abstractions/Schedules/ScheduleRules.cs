@@ -1,3 +1,4 @@
+using Actors.Contracts;
 using Actors.Entities;
 using Actors.Leases;
 using Actors.Sagas;
@@ -27,7 +28,7 @@ internal static class ScheduleRules
         var isCommand = (target?.EntityType ?? target?.EntityId ?? target?.Command) is not null;
         if (target is null || isCommand == (target.Saga is not null)) return Invalid("A schedule needs one job, saga or command.");
         if (target is { IsJob: true } and ({ Saga: null } or { Body: null })) return Invalid("A scheduled job needs a name and an input.");
-        if (target.Body?.Length > BodyLengthMax)
+        if (target.Body is not null && RequestJson.Exceeds(target.Body, BodyLengthMax))
         {
             return new Refusal(ActorsErrorCode.TooLarge, $"The input has {target.Body.Length} characters. Use at most {BodyLengthMax}.");
         }

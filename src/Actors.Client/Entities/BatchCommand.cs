@@ -11,6 +11,9 @@ namespace Actors.Entities;
 /// <param name="Options">The request id and preconditions.</param>
 public sealed record BatchCommand(string Type, string Id, string Command, string Json, ExecuteOptions? Options = null)
 {
+    /// <summary>The command as JSON text, of at most 2 MiB.</summary>
+    public string Json { get; init; } = RequestLimit.Require(Json);
+
     /// <summary>Creates the command for an entity whose class is available.</summary>
     /// <param name="id">The entity's id.</param>
     /// <param name="command">The command, which names its entity class.</param>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Actors.Calls;
 using Actors.Commands;
+using Actors.Contracts;
 using Actors.Entities.Queries;
 using Actors.Entities.Reads;
 using Actors.Records;
@@ -61,7 +62,7 @@ public sealed class EntityClient
         string type, string id, string command, string json, ExecuteOptions? options = null, CancellationToken cancellationToken = default)
     {
         if (Validate(type, id) is { } wrong) throw new EntityRefusedException(type, id, wrong);
-        var call = CallOf(command, json, options);
+        var call = CallOf(command, RequestLimit.Require(json), options);
         var attempts = 0;
         var reply = await _calls.Admission.RunAsync(new CallTarget(type, id), SendAsync, cancellationToken).ConfigureAwait(false);
         return Accept(type, id, reply);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Actors.Contracts;
 using Actors.Entities;
 using Actors.Jobs;
 using Actors.Sagas;
@@ -121,7 +122,7 @@ internal static class Messages
     private static void RequireJson(string what, string json, int lengthMax)
     {
         ArgumentNullException.ThrowIfNull(json);
-        if (json.Length > lengthMax)
+        if (RequestJson.Exceeds(json, lengthMax))
         {
             Require(new Refusal(ActorsErrorCode.TooLarge, $"The {what} has {json.Length} characters. Use at most {lengthMax}."));
         }

@@ -23,7 +23,7 @@ internal abstract class JobClass(Type type, Type input, JobSettings settings)
     /// <summary>Returns an input that a caller has sent in the form in which it is stored, or why it does not fit.</summary>
     internal (string Input, Refusal? Refusal) ReadInput(string json)
     {
-        if (json.Length > SagaRules.InputLengthMax)
+        if (RequestJson.Exceeds(json, SagaRules.InputLengthMax))
         {
             var detail = $"The input has {json.Length} characters. Use at most {SagaRules.InputLengthMax}.";
             return ("", new Refusal(ActorsErrorCode.TooLarge, detail));
