@@ -24,6 +24,7 @@ USER 1654
 # Clears the port of the base image, which would only cause a warning. Actors__Http__Urls sets the address of the API.
 ENV ASPNETCORE_HTTP_PORTS= \
     Actors__Data=/data \
+    SQLITE_TMPDIR=/data \
     Actors__Logging__Format=Json
 EXPOSE 7400 11111 30000
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["./Actors.Silo", "ready"]

@@ -31,25 +31,28 @@ internal sealed partial class ClearTextGuard(SecretCipher cipher, bool requiresK
     }
 
     /// <summary>Call this before a write with a secret is sent to a database.</summary>
-    /// <exception cref="ArgumentException">This silo can never store the write.</exception>
+    /// <exception cref="ArgumentException">No silo has a key, so none can store the write.</exception>
     /// <exception cref="StoreOverloadedException">The write must not be sent now.</exception>
     internal async Task AdmitAsync(IStoreMember member, RecordKey record)
     {
-        if (await IsAllowedAsync(member, record).ConfigureAwait(false)) return;
-
-        var reason = requiresKey ? KeyMissing : Refusal;
-        if (Interlocked.Exchange(ref _hasLoggedRefusal, 1) == 0) LogRefused(record, reason);
-        throw new ArgumentException(reason);
+        if (await FindRefusalAsync(member, record).ConfigureAwait(false) is not { } refusal) return;
+        if (Interlocked.Exchange(ref _hasLoggedRefusal, 1) == 0) LogRefused(record, refusal.Message);
+        throw refusal;
     }
 
-    private async Task<bool> IsAllowedAsync(IStoreMember member, RecordKey record)
+    private async Task<Exception?> FindRefusalAsync(IStoreMember member, RecordKey record)
     {
         try
         {
-            if (!cipher.HasKeys) return !requiresKey && !await IsEncryptedAsync(member).ConfigureAwait(false);
+            if (!cipher.HasKeys)
+            {
+                // While a key is rolled out, another silo can store the write.
+                if (await IsEncryptedAsync(member).ConfigureAwait(false)) return new StoreOverloadedException(Refusal);
+                return requiresKey ? new ArgumentException(KeyMissing) : null;
+            }
 
             await MarkAsync(member, CancellationToken.None).ConfigureAwait(false);
-            return true;
+            return null;
         }
         catch (Exception exception) when (exception is not StoreOverloadedException)
         {

@@ -49,7 +49,8 @@ internal sealed class OrleansLifetime(IServiceProvider services) : IDisposable
     /// <summary>Runs each <see cref="StartupStep"/> that has not run yet, in the order of their registration.</summary>
     internal async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        foreach (var step in _host!.Services.OfType<StartupStep>()) await step.StartAsync(cancellationToken).ConfigureAwait(false);
+        var steps = services.GetServices<IHostedService>().OfType<StartupStep>();
+        foreach (var step in steps) await step.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The host's start has reached the place where Orleans was registered.</summary>

@@ -161,7 +161,7 @@ public class OutboxMessage
     internal bool HasSameData(OutboxMessage other) => Data == other.Data;
 
     /// <summary>Whether this message can act on what another one creates. One context can have the messages of several tenants.</summary>
-    internal bool MayReach(OutboxMessage other) => !Tenants.IsForeign(other.Context.Tenant, Context.Tenant);
+    internal bool MayReach(OutboxMessage other) => !Tenants.IsForeign(other.Context.Tenant, Context.Caller);
 
     /// <summary>Makes this a copy of an earlier message with the same data, also in the id and the due time of a job.</summary>
     internal void Repeat(OutboxMessage earlier) => (Id, Target, Body) = (earlier.Id, earlier.Target, earlier.Content.Body);

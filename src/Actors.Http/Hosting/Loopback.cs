@@ -2,6 +2,7 @@ using System.Net;
 using Actors.Security;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Actors.Hosting;
@@ -22,7 +23,7 @@ internal static class Loopback
 /// here before anything is bound.
 /// </summary>
 internal sealed class LoopbackOnly(
-    IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, MappedApi api, EndpointDataSource endpoints)
+    IOptions<ActorsHttpOptions> http, IOptions<SecurityOptions> security, MappedApi api, IServiceProvider services)
     : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     /// <summary>Selects the forbidden addresses. Access to pipes and Unix sockets is controlled by the file system.</summary>
@@ -32,7 +33,7 @@ internal sealed class LoopbackOnly(
         if (endpoint is not IPEndPoint { Address: var address } || IPAddress.IsLoopback(address)) return false;
 
         // Building the endpoints shows which of them have a login.
-        _ = endpoints.Endpoints;
+        _ = services.GetService<EndpointDataSource>()?.Endpoints;
         return api.Routes.HasFlag(MappedRoutes.ApiWithoutLogin) || !api.Routes.HasFlag(MappedRoutes.ApiWithLogin);
     }
 

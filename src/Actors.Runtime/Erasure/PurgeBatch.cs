@@ -52,12 +52,14 @@ internal sealed class PurgeBatch(
     internal async Task EraseTracedAsync(string tagMark, CancellationToken cancellationToken)
     {
         var rest = await FindRestAsync(cancellationToken);
-        var hasErased = await Eraser.EraseTracedAsync(tagMark, PurgedReceipts.Clean(stored: null), cancellationToken);
+        await Eraser.EraseTracedAsync(tagMark, PurgedReceipts.Clean(stored: null), cancellationToken);
         if (await FindRestAsync(cancellationToken) != rest) throw SlotsMove();
-        if (hasErased) await CompactAsync(cancellationToken);
+
+        // Also if nothing was left: until its last stage, the purge's own row has had the tag.
+        await CompactAsync(cancellationToken);
     }
 
-    internal Task CompactAsync(CancellationToken cancellationToken) => Eraser.CompactAsync(cancellationToken);
+    private Task CompactAsync(CancellationToken cancellationToken) => Eraser.CompactAsync(cancellationToken);
 
     private static RecordFaultException SlotsMove()
         => new(ActorsErrorCode.Overloaded, "Slots are moving between databases. The purge continues when their plan has ended.");

@@ -179,9 +179,6 @@ internal sealed partial class PurgeGrain(StoreListings store, ILogger<PurgeGrain
         var unreached = ActivatorUtilities.CreateInstance<UnreachedData>(ServiceProvider);
         var next = await new TagStages(WorkOf(progress), unreached, Key.Key).NextAsync(state, progress, SiloEnding);
         await Cell.ExecuteAsync((_, _) => Decide.Write(next, true));
-
-        // Until this write, the purge's own row has had the tag.
-        if (next.Tagged is null) await NewBatch().CompactAsync(SiloEnding);
     }
 
     private TaggedWork WorkOf(TagProgress progress)

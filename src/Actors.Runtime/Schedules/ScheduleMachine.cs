@@ -46,7 +46,8 @@ internal static class ScheduleMachine
         ActorsContext? caller = null)
     {
         var stored = image.State;
-        if (stored is { Context.Tenant: null } && caller?.Tenant is not null) return Refuse(OfAllTenants);
+        var isOfAnother = caller?.Caller is not null && caller.Caller != stored?.Context.Caller;
+        if (stored is { Context.Tenant: null } && isOfAnother) return Refuse(OfAllTenants);
         if (Merge(KeptContext(stored, schedule, caller), caller) is not { } context) return Refuse(ContextTooLarge);
         DateTimeOffset? registeredAt = schedule.IsRegistered ? stored?.RegisteredAt ?? now.Utc : null;
         schedule = schedule with { IsRegistered = false, KeepsContext = false };

@@ -70,10 +70,14 @@ internal sealed class SecretRewriteService(
 
         // First, so that other silos leave this pass to this one.
         await table.SetAsync(KeyPrefix + kind, StateJson.Write(new Progress(hash, Time.GetUtcNow() + PassInterval)), cancellationToken);
+
+        // A silo of the earlier build may lack the key, and the deployment may still be rolled back.
+        if (!isRepeat) return false;
+
         var rewriter = services.GetRequiredService<SecretRewriter>();
         var hasFound = await rewriter.RewriteAsync(kind, cancellationToken);
         hasFound |= await rewriter.RewriteAsync(GrainTypes.Schedule, cancellationToken);
-        if (hasFound || !isRepeat) return false;
+        if (hasFound) return false;
 
         await table.SetAsync(KeyPrefix + kind, StateJson.Write(new Progress(hash, NextPassAt: null)), cancellationToken);
         return true;
@@ -81,6 +85,6 @@ internal sealed class SecretRewriteService(
 
     /// <summary>The entry of a kind in the table <c>meta</c>.</summary>
     /// <param name="Hash">The hash of the secret members.</param>
-    /// <param name="NextPassAt">Null if a repeated pass has found nothing.</param>
+    /// <param name="NextPassAt">Null if a pass has found nothing.</param>
     private sealed record Progress(string Hash, DateTimeOffset? NextPassAt = null);
 }

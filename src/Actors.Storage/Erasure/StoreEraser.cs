@@ -93,8 +93,8 @@ internal sealed class StoreEraser(IReadOnlyList<IStoreDriver> databases, SecretC
         }
     }
 
-    /// <summary>Replaces the receipts of the steps of deleted sagas that had a tag. Returns whether there were such sagas.</summary>
-    internal async Task<bool> EraseTracedAsync(string tagMark, StoredReceipt replacement, CancellationToken cancellationToken)
+    /// <summary>Replaces the receipts of the steps of deleted sagas that had a tag.</summary>
+    internal async Task EraseTracedAsync(string tagMark, StoredReceipt replacement, CancellationToken cancellationToken)
     {
         HashSet<string> sagas = [];
         foreach (var database in databases)
@@ -105,7 +105,7 @@ internal sealed class StoreEraser(IReadOnlyList<IStoreDriver> databases, SecretC
             }
         }
 
-        if (sagas.Count == 0) return false;
+        if (sagas.Count == 0) return;
         foreach (var eraser in databases.Select(database => database.Eraser))
         {
             await foreach (var found in eraser.FindReceiptsAsync(sagas, cancellationToken).ConfigureAwait(false))
@@ -117,8 +117,6 @@ internal sealed class StoreEraser(IReadOnlyList<IStoreDriver> databases, SecretC
                 }
             }
         }
-
-        return true;
     }
 
     /// <inheritdoc cref="IDatabaseEraser.CompactAsync"/>

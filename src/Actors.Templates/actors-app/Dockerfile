@@ -16,7 +16,8 @@ USER 1654
 # Actors__Http__Urls replaces the port of the base image. Actors starts only with a token for its callers, and a volume or PostgreSQL.
 ENV ASPNETCORE_HTTP_PORTS= \
     Actors__Http__Urls=http://*:7400 \
-    Actors__Data=/data
+    Actors__Data=/data \
+    SQLITE_TMPDIR=/data
 EXPOSE 7400
 HEALTHCHECK --interval=10s --timeout=10s --start-period=60s CMD ["dotnet", "Bank.App.dll", "ready"]
 ENTRYPOINT ["dotnet", "Bank.App.dll"]

@@ -133,6 +133,16 @@ public sealed class MessageTenantTests(SqliteBooks silo) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_message_of_a_visitor_does_not_get_the_tenant_of_its_database()
+    {
+        await _app.AddAsync("acme");
+        _app.Default = _app.Catalog["acme"];
+        var instance = _app.NewInstance();
+
+        using (ActorsContext.SetTenant(null)) Assert.Null(await SaveAndReadTenantAsync(instance, tenant: null));
+    }
+
+    [Fact]
     public async Task An_id_that_is_no_valid_tenant_is_logged_and_saves_no_message()
     {
         await _app.AddAsync("eu/acme");

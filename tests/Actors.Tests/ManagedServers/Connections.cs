@@ -40,7 +40,7 @@ internal static class Connections
         var membership = new PostgresMembership(options);
         try
         {
-            await new PostgresStartup(membership, options, TimeProvider.System, NullLogger<PostgresStartup>.Instance).StartingAsync(Cancel);
+            await new PostgresStartup(membership, options, TimeProvider.System, NullLogger<PostgresStartup>.Instance).StartAsync(Cancel);
             return membership;
         }
         catch

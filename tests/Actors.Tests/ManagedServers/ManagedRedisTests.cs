@@ -23,7 +23,7 @@ public sealed class ManagedRedisTests
         var options = new ClusteringOptions { Redis = $"rediss://default:secret@{listener.LocalEndpoint}", StartTimeout = TimeSpan.Zero };
         var startup = new RedisStartup(Options.Create(options), TimeProvider.System, NullLogger<RedisStartup>.Instance);
 
-        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => startup.StartingAsync(Cancel));
+        var refused = await Assert.ThrowsAsync<ActorsSetupException>(() => startup.StartAsync(Cancel));
 
         await over.CancelAsync();
         await serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

@@ -21,6 +21,9 @@ public sealed class LateSecretTests : IDisposable
     private const string InClearText = $"select kind from record where instr(state, '{Number}') > 0 order by kind";
     private const string Passes = "select key from meta where key glob 'secrets:*'";
 
+    private const string MakePassesDue =
+        "update meta set value = json_set(value, '$.nextPassAt', '2000-01-01T00:00:00Z') where key glob 'secrets:*'";
+
     private static readonly SagaSignal<string> Go = new("go");
 
     private readonly StoreCopy _copy = new(postgres: null);
@@ -55,6 +58,11 @@ public sealed class LateSecretTests : IDisposable
         await using (await StartAsync<SecretCard>()) await Eventually.ReadAsync(() => _copy.QueryAsync(Passes), kinds => kinds.Count == 3);
         await StoreAsync();
         Assert.Equal(["entity/wallet", "saga/charge", "saga/pay", "schedule"], await _copy.QueryAsync(InClearText));
+
+        // While a deployment is under way, silos without the key must still read the rows.
+        await using (await StartAsync<SecretCard>()) await Eventually.ReadAsync(() => _copy.QueryAsync(Passes), kinds => kinds.Count == 3);
+        Assert.Equal(4, (await _copy.QueryAsync(InClearText)).Count);
+        await _copy.QueryAsync(MakePassesDue);
 
         await using var host = await StartAsync<SecretCard>();
         await Eventually.ReadAsync(() => _copy.QueryAsync(InClearText), kinds => kinds.Count == 0);

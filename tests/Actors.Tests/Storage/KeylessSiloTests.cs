@@ -35,7 +35,7 @@ public sealed class KeylessSiloTests(SharedPostgres postgres) : IDisposable
             _ => Write("second", "{}") with { Receipts = [new NewReceipt("r", Guid.NewGuid(), Secret, TimeSpan.FromDays(1))] },
         };
 
-        var refused = await Assert.ThrowsAsync<ArgumentException>(() => keyless.CommitAsync(write));
+        var refused = await Assert.ThrowsAsync<StoreOverloadedException>(() => keyless.CommitAsync(write));
 
         Assert.Contains("Actors:Storage:SecretKeys", refused.Message, StringComparison.Ordinal);
         Assert.Equal(LogLevel.Error, _logger.LatestRecord.Level);
@@ -83,7 +83,7 @@ public sealed class KeylessSiloTests(SharedPostgres postgres) : IDisposable
 
         await keyed.CommitAsync(Write("first", Secret));
 
-        await Assert.ThrowsAsync<ArgumentException>(() => keyless.CommitAsync(Write("after", Secret)));
+        await Assert.ThrowsAsync<StoreOverloadedException>(() => keyless.CommitAsync(Write("after", Secret)));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class KeylessSiloTests(SharedPostgres postgres) : IDisposable
         await using var keyed = await OpenAsync(address, Key);
         await using var keyless = await OpenAsync(address);
 
-        await Assert.ThrowsAsync<ArgumentException>(() => keyless.CommitAsync(Write("after", Secret)));
+        await Assert.ThrowsAsync<StoreOverloadedException>(() => keyless.CommitAsync(Write("after", Secret)));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class KeylessSiloTests(SharedPostgres postgres) : IDisposable
         await using var keyless = await OpenAsync(await StoreOfEarlierReleaseAsync());
         Assert.NotNull(await Record.ExceptionAsync(() => keyless.ReadAsync(OpenStore.Key("first"), Cancel)));
 
-        await Assert.ThrowsAsync<ArgumentException>(() => keyless.CommitAsync(Write("after", Secret)));
+        await Assert.ThrowsAsync<StoreOverloadedException>(() => keyless.CommitAsync(Write("after", Secret)));
     }
 
     private async Task<string> StoreOfEarlierReleaseAsync()

@@ -80,6 +80,15 @@ public sealed class VisitorTests : MarketTest
     }
 
     [Fact]
+    public async Task A_visitor_does_not_take_over_a_schedule_of_the_application()
+    {
+        var schedule = new Schedule(ScheduleTarget.Enqueue(new Chore("all"))) { Interval = TimeSpan.FromDays(1) };
+        await Client.Schedules.PutAsync("daily", schedule, Cancel);
+
+        await RefusesAsync(Nobody, () => Client.Schedules.PutAsync("daily", schedule));
+    }
+
+    [Fact]
     public async Task A_visitor_does_not_get_the_reply_to_the_request_id_of_a_tenant()
     {
         var (board, once) = (Client.Entities.Get<Noticeboard>("all"), new ExecuteOptions { RequestId = "17" });

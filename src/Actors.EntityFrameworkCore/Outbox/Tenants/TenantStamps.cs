@@ -59,12 +59,15 @@ internal sealed class TenantStamps(TenantShards shards) : SaveChangesInterceptor
             return;
         }
 
+        // A visitor's message must not reach the records of the tenant whose database it is in.
+        if (HasTenant(message)) return;
+
         var isSaving = _saves.TryGetValue(context, out var save) && save.Use == context.ContextId;
         if (isSaving) Stamp(context, [message], save!);
         else if (!isIntercepted) Stamp(context, [message], Begin(context));
     }
 
-    private static bool HasTenant(OutboxMessage message) => message.Context.Tenant is not null;
+    private static bool HasTenant(OutboxMessage message) => message.Context.Caller is not null;
 
     private static List<OutboxMessage> ListWithoutTenant(DbContext context)
         => DbContextEvents.Find(context)?.Unsaved.ListUnsaved().FindAll(message => !HasTenant(message)) ?? [];

@@ -18,7 +18,7 @@ internal sealed class EntityQueryGrain(StoreListings store, EntityRegistry regis
             var found = await QueryMatches.ReadAsync(store, type, plan with { Entries = query }, cancellationToken);
             return new QueryReply
             {
-                Items = [.. found.Describe().Select(entity => request.IsSummary ? entity with { State = "" } : entity)],
+                Items = [.. found.Entities.Select(entity => request.IsSummary ? entity with { State = "" } : entity)],
                 NextCursor = found.Page.HasMore ? QueryCursor.Write(all, all.PositionOf(found.Page.Records[^1])) : null,
                 Unreadable = found.Unreadable,
             };

@@ -111,7 +111,10 @@ internal sealed class JobSearch
 
     /// <summary>Whether the caller may learn the id of a row.</summary>
     internal bool IsOwn(StoredRecord row)
-        => _tenant is null || (WorkRows.IsJob(row) && !JobState.Type.IsForeign(JobState.Type.Read(row), _tenant));
+    {
+        if (_tenant is null) return true;
+        return WorkRows.IsJob(row) && _store.ReadOrSkip(JobState.Type, row) is { } job && !JobState.Type.IsForeign(job, _tenant);
+    }
 
     /// <summary>Returns the state of a job that meets the conditions, or null.</summary>
     internal JobState? Match(StoredRecord row)

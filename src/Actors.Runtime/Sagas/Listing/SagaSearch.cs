@@ -64,7 +64,10 @@ internal sealed class SagaSearch(StoreListings store, ListSagas request, IReadOn
 
     /// <summary>Whether the caller may learn the id of a row.</summary>
     internal bool IsOwn(StoredRecord row)
-        => _tenant is null || (WorkRows.IsSaga(row) && !SagaState.Type.IsForeign(SagaState.Type.Read(row), _tenant));
+    {
+        if (_tenant is null) return true;
+        return WorkRows.IsSaga(row) && store.ReadOrSkip(SagaState.Type, row) is { } saga && !SagaState.Type.IsForeign(saga, _tenant);
+    }
 
     /// <summary>
     /// Returns the state of a saga that meets the conditions, or null. All scans check the kind and the status themselves.
