@@ -36,9 +36,12 @@ internal sealed class ApiException : Exception
 
         if (problem?["code"] is not { } code)
         {
-            var hint = status >= 500
-                ? "Look at the logs of the server or the proxy."
-                : "Check that the address is that of an Actors server. Your own application must call app.MapActors().";
+            var hint = status switch
+            {
+                >= 500 => "Look at the logs of the server or the proxy.",
+                401 or 403 => "The login of the application, or a proxy, has refused the request. Pass a token that it accepts.",
+                _ => "Check that the address is that of an Actors server. Your own application must call app.MapActors().",
+            };
             return new ApiException($"{url} answered {status}, and did not say why. {hint}", ExitCodes.Of(status)) { Retryable = status >= 500, OutcomeUnknown = status >= 500 };
         }
 

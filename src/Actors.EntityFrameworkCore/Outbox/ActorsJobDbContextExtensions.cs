@@ -13,7 +13,7 @@ public static class ActorsJobDbContextExtensions
     /// <summary>Enqueues a job when the context is saved. It runs in the <see cref="ActorsContext"/> of this call.</summary>
     /// <remarks>
     /// The input is copied now. If it needs an id that the database generates, call this inside
-    /// <see cref="ActorsSaveDbContextExtensions.SaveWithMessagesAsync"/>.
+    /// <see cref="ActorsSaveDbContextExtensions.SaveWithMessagesAsync(DbContext, Action, CancellationToken)"/>.
     /// </remarks>
     /// <param name="context">The context.</param>
     /// <param name="input">The input. Its type selects the job's class.</param>
@@ -89,9 +89,10 @@ public static class ActorsJobDbContextExtensions
     /// <summary>The input is copied now, so the job would not get a key that the save generates.</summary>
     private static void RequireKey(DbContext context, object input)
     {
-        if (context.Model.FindEntityType(input.GetType())?.FindPrimaryKey() is null || context.Entry(input).IsKeySet) return;
+        if (context.Model.FindEntityType(input.GetType())?.FindPrimaryKey() is null) return;
+        if (context.Entry(input) is not { State: EntityState.Added, IsKeySet: false }) return;
         throw new InvalidOperationException(
-            $"This {input.GetType().Name} has no key yet, so its job would not get one. Add the row, and call "
-            + "db.SaveWithMessagesAsync(() => db.Enqueue(row)). If the job is to insert the row, pass its values in a record.");
+            $"This {input.GetType().Name} has no key yet, so its job would not get one. "
+            + "Call db.SaveWithMessagesAsync(() => db.Enqueue(row)).");
     }
 }

@@ -24,8 +24,21 @@ public static class ActorsSaveDbContextExtensions
     /// await db.SaveWithMessagesAsync(() => db.Enqueue(new SendInvoice(invoice.Id)));
     /// </code>
     /// </example>
+    public static Task SaveWithMessagesAsync(this DbContext context, Action addMessages, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(addMessages);
+        return context.SaveWithMessagesAsync(AddAsync, cancellationToken);
+
+        Task AddAsync()
+        {
+            addMessages();
+            return Task.CompletedTask;
+        }
+    }
+
+    /// <inheritdoc cref="SaveWithMessagesAsync(DbContext, Action, CancellationToken)"/>
     public static async Task SaveWithMessagesAsync(
-        this DbContext context, Action addMessages, CancellationToken cancellationToken = default)
+        this DbContext context, Func<Task> addMessages, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(addMessages);
@@ -39,7 +52,7 @@ public static class ActorsSaveDbContextExtensions
         }
 
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-        addMessages();
+        await addMessages().ConfigureAwait(false);
         await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -52,13 +65,13 @@ public static class ActorsSaveDbContextExtensions
     }
 
     /// <summary>Returns a failure after the first save, and hides it from the strategy: a second run would not insert the rows.</summary>
-    private static async Task<ExceptionDispatchInfo?> CommitAsync(DbContext context, Action addMessages, CancellationToken token)
+    private static async Task<ExceptionDispatchInfo?> CommitAsync(DbContext context, Func<Task> addMessages, CancellationToken token)
     {
         await using var transaction = await context.Database.BeginTransactionAsync(token).ConfigureAwait(false);
         await context.SaveChangesAsync(token).ConfigureAwait(false);
         try
         {
-            addMessages();
+            await addMessages().ConfigureAwait(false);
             await context.SaveChangesAsync(token).ConfigureAwait(false);
             await transaction.CommitAsync(token).ConfigureAwait(false);
             return null;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using Actors.Storage;
 using Actors.Upgrades;
 
@@ -46,6 +47,9 @@ internal sealed record RecordType<TState>
     /// <summary>Returns null, or a clause such as "a token is issued again". That ends the activation, and nothing is written.</summary>
     internal Func<Transition<TState>, string?> FindBreach { get; init; } = _ => null;
 
+    /// <summary>Whether a state has what its readers rely on. Rows are read tolerantly, so even an empty object gives a state.</summary>
+    internal Func<TState, bool> IsWhole { get; init; } = _ => true;
+
     /// <summary>Called with the record's kind before an event is committed, to store what its readers must know first.</summary>
     internal Func<string, RecordEvent, Task>? DeclareEvent { get; init; }
 
@@ -58,7 +62,8 @@ internal sealed record RecordType<TState>
             if (ReadEarlier(row) is { } earlier) return earlier;
 
             var json = UpgradeJson(RowFormats.Unwrap(row, LatestFormat));
-            return Upgrade(StateJson.Read<TState>(json), row, now ?? row.UpdatedAt);
+            var state = Upgrade(StateJson.Read<TState>(json), row, now ?? row.UpdatedAt);
+            return IsWhole(state) ? state : throw new JsonException("The stored state lacks a member that every release has written.");
         }
         catch (RecordFaultException unknownFormat)
         {

@@ -18,6 +18,7 @@ internal sealed record ScheduleState
     {
         Facets = Facets,
         OwnerOf = state => state.Context.Tenant,
+        IsWhole = state => state.Schedule is not null,
         LatestFormat = 5,
         Upgrade = (state, _, _) => LegacySchedules.Upgrade(state),
         FindBreach = ScheduleInvariants.FindBreach,

@@ -32,6 +32,22 @@ public sealed class GeneratedIdTests : IDisposable
     }
 
     [Fact]
+    public async Task A_lambda_that_awaits_is_waited_for()
+    {
+        var order = _db.Add(new Order()).Entity;
+
+        await _db.SaveWithMessagesAsync(
+            async () =>
+            {
+                await Task.Yield();
+                _db.Enqueue(new Mail(order.Id));
+            },
+            Cancel);
+
+        Assert.Equal((1, 1), Stored);
+    }
+
+    [Fact]
     public async Task A_message_gets_the_id_of_its_row_in_its_input_and_its_key()
     {
         var order = _db.Add(new Order()).Entity;

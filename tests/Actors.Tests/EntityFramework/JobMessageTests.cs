@@ -202,6 +202,21 @@ public sealed class JobMessageTests(SqliteBooks app)
         Assert.Contains("has no key yet", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(EntityState.Detached)]
+    [InlineData(EntityState.Unchanged)]
+    public void A_row_with_the_id_0_that_is_not_being_inserted_counts_as_having_its_key(EntityState state)
+    {
+        using var books = app.NewContext();
+        var line = new Line { Text = "zero" };
+        books.Entry(line).State = state;
+
+        // The job's name is checked after the row's key.
+        var refusal = Assert.Throws<ActorsException>(() => books.Enqueue(line));
+
+        Assert.StartsWith("Unknown job 'line'.", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_job_that_a_failed_save_has_left_in_the_context_is_not_added_again()
     {

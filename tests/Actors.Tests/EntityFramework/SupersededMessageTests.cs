@@ -177,7 +177,7 @@ public abstract class SupersededMessageSpec(BooksHost app)
 
     private void Add(Books books, string word)
     {
-        using var tenant = word.Length > 2 ? ActorsContext.SetTenant(word[2..]) : ActorsContext.Leave();
+        using var tenant = word.Length > 2 ? ActorsContext.SetTenant(word[2..]) : null;
         if (word[0] == 'C') books.CancelJob<Memo>(_key);
         else books.Enqueue(Memo(word[..2]), new JobOptions { Key = _key, Replace = word[0] == 'R' });
     }

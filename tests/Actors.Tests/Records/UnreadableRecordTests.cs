@@ -14,6 +14,7 @@ public sealed class UnreadableRecordTests(BadRecordHost node) : IClassFixture<Ba
 
     [Theory]
     [InlineData(Damaged)]
+    [InlineData("{}")]
     [InlineData(Undecryptable)]
     public async Task A_job_leaves_the_front_of_the_queue_and_can_be_cancelled(string state)
     {

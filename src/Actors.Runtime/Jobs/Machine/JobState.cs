@@ -26,6 +26,7 @@ internal sealed record JobState
         PlaceOf = job => job.Place,
         OwnerOf = job => job.Context.Tenant,
         SortKey = job => WorkRows.SortKeyOf(job.StartedAt),
+        IsWhole = job => job.Input.Text is not null,
         LatestFormat = CurrentFormat,
         Owns = WorkRows.IsJob,
         ReadEarlier = LegacyJobs.Read,

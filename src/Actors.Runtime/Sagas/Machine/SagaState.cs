@@ -25,6 +25,7 @@ internal sealed record SagaState
         FindBreach = change => SagaInvariants.FindViolation(change, plan: null),
         SortKey = saga => WorkRows.SortKeyOf(saga.StartedAt),
         Upgrade = LegacySagas.Upgrade,
+        IsWhole = saga => saga.Input.Text is not null,
         LatestFormat = 6,
         Owns = WorkRows.IsSaga,
 
