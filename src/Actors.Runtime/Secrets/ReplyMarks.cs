@@ -5,7 +5,6 @@ using Actors.Entities;
 using Actors.Entities.Queries;
 using Actors.Feed;
 using Actors.Jobs;
-using Actors.Records;
 using Actors.Sagas;
 using Actors.Schedules;
 using Microsoft.Extensions.DependencyInjection;
