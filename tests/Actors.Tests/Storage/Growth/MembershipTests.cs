@@ -20,7 +20,7 @@ public sealed class MembershipTests(SharedPostgres postgres)
 
         Assert.Equal(("512-1023", "", true), (summary.Moves.Single().Slots, summary.Moves.Single().LockSlots, summary.Seals));
         Assert.Equal([DatabaseRole.Member, DatabaseRole.Spare], await RolesAsync(store.Silo));
-        Assert.Equal("6", await store.SqlAsync(0, "select string_agg(value, '') from actors.meta where key in ('schema', 'layout')"));
+        Assert.Equal("7", await store.SqlAsync(0, "select string_agg(value, '') from actors.meta where key in ('schema', 'layout')"));
         await using var without = await OnPostgresAsync(store.Addresses[0]);
         Assert.Equal(1, await without.WriteAsync(KeyIn(1)));
     }
