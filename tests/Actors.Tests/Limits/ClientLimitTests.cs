@@ -2,7 +2,6 @@ using Actors.Commands;
 using Actors.Entities;
 using Actors.Entities.Counters;
 using Actors.Jobs;
-using Actors.Locks;
 using Actors.Testing;
 using Actors.Tests.Support;
 

@@ -32,7 +32,7 @@ public sealed class BadRecordHost : SharedHost
     internal Task<JobHandle> EnqueueAsync(object input, Action work, JobOptions? options = null)
     {
         var id = NewId();
-        Script.Work[id] = (_, _, _) => Task.Run(work);
+        Script.Work[id] = (_, _, _) => Task.Run(work, CancellationToken.None);
         return Client.Jobs.EnqueueAsync(input, (options ?? new JobOptions()) with { Id = id }, Cancel);
     }
 

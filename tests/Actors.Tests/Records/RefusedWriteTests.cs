@@ -30,7 +30,7 @@ public sealed class RefusedWriteTests(BadRecordHost node) : IClassFixture<BadRec
     [Fact]
     public async Task A_job_whose_progress_is_refused_succeeds_once()
     {
-        node.Script.Work["progress"] = (context, _, _) => Task.Run(() => context.ReportProgress(50, QuotedSecret));
+        node.Script.Work["progress"] = (context, _, token) => Task.Run(() => context.ReportProgress(50, QuotedSecret), token);
         var job = await node.Client.Jobs.EnqueueAsync(new Fragile(), new() { Id = "progress" }, Cancel);
 
         Assert.Equal((JobStatus.Succeeded, 1), ((await StopAsync(job)).Status, node.Script.CallsOf(job.Id).Length));

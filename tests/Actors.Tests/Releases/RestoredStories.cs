@@ -12,7 +12,22 @@ internal static class RestoredStories
     internal static Recording Of(Recording recording)
     {
         var stories = recording.Where(story => !story.HasLease).Stories;
-        return recording with { Stories = stories.ToDictionary(story => story.Key, story => StopIfPaymentIsOpen(story.Value)) };
+        return recording with { Stories = stories.ToDictionary(story => story.Key, story => Of(story.Value)) };
+    }
+
+    private static Story Of(Story story) => StopIfPaymentIsOpen(story with { Steps = [.. story.Steps.Select(RaiseTokenOfSaga)] });
+
+    /// <summary>A restore ends every lease, so the saga that held a lock takes it again.</summary>
+    private static StoryStep RaiseTokenOfSaga(StoryStep step)
+    {
+        if (step.Send != "GET /v1/locks/of-sagas") return step;
+
+        var pattern = step.Has?.DeepClone();
+        if (pattern?["holders"] is not JsonArray { Count: > 0 } holders) return step;
+        if (holders[0]!["fencingToken"] is not JsonValue token) return step;
+
+        holders[0]!["fencingToken"] = new JsonObject { ["$above"] = token.DeepClone() };
+        return step with { Has = pattern };
     }
 
     private static Story StopIfPaymentIsOpen(Story story)

@@ -22,7 +22,7 @@ public sealed class TenantCursorTests : MarketTest
         {
             using var context = Enter(tenant);
             var chore = new Chore("same");
-            await Client.Sagas.StartAsync(tenant, new AppealInput("same"), [tag]);
+            await Client.Sagas.StartAsync(tenant, new AppealInput("same"), [tag], cancellationToken: Cancel);
             await Client.Jobs.EnqueueAsync(chore, new() { Id = tenant, Delay = TimeSpan.FromHours(1), Tags = [tag] }, Cancel);
             var schedule = new Schedule(ScheduleTarget.Enqueue(chore)) { Interval = TimeSpan.FromDays(1), Tags = [tag] };
             await Client.Schedules.PutAsync(tenant, schedule, Cancel);

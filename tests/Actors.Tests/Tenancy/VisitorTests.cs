@@ -1,5 +1,4 @@
 using Actors.Entities;
-using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Tests.Support;
@@ -36,7 +35,7 @@ public sealed class VisitorTests : MarketTest
         var schedule = new Schedule(ScheduleTarget.Enqueue(new Chore("acme"))) { Interval = TimeSpan.FromDays(1) };
         using (Enter("acme"))
         {
-            await Client.Sagas.StartAsync("1", new AppealInput("same"));
+            await Client.Sagas.StartAsync("1", new AppealInput("same"), cancellationToken: Cancel);
             await Client.Jobs.EnqueueAsync(new Chore("acme"), new() { Id = "1", Delay = TimeSpan.FromHours(1) }, Cancel);
             await Client.Schedules.PutAsync("daily", schedule, Cancel);
         }
