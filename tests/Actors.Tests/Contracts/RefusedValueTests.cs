@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Actors.Tests.Contracts;
 
-/// <summary>A refused value is told its right form.</summary>
+/// <summary>The error for a refused value names the right form.</summary>
 public sealed class RefusedValueTests
 {
     [Theory]
