@@ -18,7 +18,7 @@ public sealed class RequestLimitTests(RequestLimitTests.Node node) : IClassFixtu
         ["bytes of a body"] = (1024 * 1024, n => Put($"entities/document/body-{n}", "{}".PadRight(n))),
         ["levels of a document"] = (63, n => Put($"entities/document/deep-{n}", $"{{\"a\":{new string('[', n - 1)}{new string(']', n - 1)}}}")),
         ["characters of an idempotency key"] = (200, n => Put("entities/document/keyed", new { }) with { Key = Text(n) }),
-        ["size of a page"] = (1000, n => new(HttpMethod.Get, $"entities/document?limit={n}", Body: null)),
+        ["size of a page"] = (1000, n => new(HttpMethod.Get, $"entities/counter?limit={n}", Body: null)),
         ["bytes of a lock's name"] = (512, n => Post($"locks/{Text(n)}/leases", new { owner = "a" })),
         ["TTL of a lock"] = (Day, n => Post($"locks/ttl-{n}/leases", new { owner = "a", ttlSeconds = n })),
         ["TTL of a leader"] = (Day, n => Put($"roles/ttl-{n}/candidates/a", new { ttlSeconds = n })),
