@@ -73,7 +73,11 @@ public sealed class LateSecretTests : IDisposable
         await host.Client.Sagas.Get<App<SecretCard>.Pay>("1").SignalAsync(Go, "now", cancellationToken: Cancel);
         await host.AdvanceAsync(TimeSpan.FromSeconds(61));
         Assert.Equal(SagaStatus.Completed, (await host.Client.Sagas.Get<App<SecretCard>.Pay>("1").DescribeAsync(Cancel)).Status);
-        Assert.Equal([Number], host.Services.GetRequiredService<List<string>>());
+
+        var charged = host.Services.GetRequiredService<List<string>>();
+        await Eventually.HoldsAsync(() => charged.Count > 0);
+        await host.SettleAsync(cancellationToken: Cancel);
+        Assert.Equal([Number], charged);
     }
 
     private static async Task<string> KeepAsync(ActorsTestHost host)
