@@ -1,5 +1,4 @@
 using Actors.Entities;
-using Actors.Sagas;
 using Actors.Schedules;
 using Actors.Tests.Support;
 using static Actors.Tests.Tenancy.Market;
