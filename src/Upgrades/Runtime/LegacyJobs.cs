@@ -17,6 +17,9 @@ internal static class LegacyJobs
 
     private const int LatestFormat = 6;
 
+    /// <summary>A long conversion must not block counts. The last try takes the rows that it meets halfway for scheduled.</summary>
+    private const int CountTriesMax = 5;
+
     /// <summary>The statuses of their rows. Those of jobs that continue by themselves come first.</summary>
     internal static readonly ImmutableArray<string> Statuses =
         ["running", "waiting", "paused", "stuck", "completed", "compensated", "terminated"];
@@ -53,17 +56,26 @@ internal static class LegacyJobs
     {
         // In other kinds, their statuses are those of sagas.
         var kinds = (await WorkRows.FindFirstRowsAsync(store, Tag, cancellationToken)).Select(first => first.Key.Kind).ToHashSet();
-        var counts = JobFacets.Sum(await search.Rows.CountByStatusAsync(), StatusOfRows);
-
-        // Only their tags tell these from the jobs that are scheduled.
-        foreach (var status in new[] { JobStatus.Running, JobStatus.Retrying })
+        var tagged = await CountTaggedAsync();
+        for (var tries = 1; ; tries++)
         {
-            var count = await CountAsync(store, search.Query, status, cancellationToken);
-            counts[status] += count;
-            counts[JobStatus.Scheduled] -= count;
+            var before = tagged;
+            var counts = JobFacets.Sum(await search.Rows.CountByStatusAsync(), StatusOfRows);
+            tagged = await CountTaggedAsync();
+
+            // Such rows only become fewer, so equal numbers mean that none was converted between the statements.
+            if (tagged != before && tries < CountTriesMax) continue;
+
+            counts[JobStatus.Running] += tagged.Running;
+            counts[JobStatus.Retrying] += tagged.Retrying;
+            counts[JobStatus.Scheduled] -= tagged.Running + tagged.Retrying;
+            return counts;
         }
 
-        return counts;
+        // Only their tags tell these from the jobs that are scheduled.
+        async Task<(long Running, long Retrying)> CountTaggedAsync() => (
+            await CountAsync(store, search.Query, JobStatus.Running, cancellationToken),
+            await CountAsync(store, search.Query, JobStatus.Retrying, cancellationToken));
 
         JobStatus? StatusOfRows(StatusCount some)
             => JobFacets.Read(some.Status) ?? (kinds.Contains(some.Kind) ? StatusOf(some.Status) : null);
