@@ -1,4 +1,5 @@
 using Actors;
+using Actors.Feed;
 using Actors.Streams;
 using Actors.Subscriptions;
 using Microsoft.Extensions.DependencyInjection;
@@ -46,6 +47,7 @@ public static class ActorsStreamsSiloBuilderExtensions
         silo.Services.TryAddSingleton<SubscriberRegistry>();
         silo.Services.TryAddSingleton<StreamCodec>();
         silo.Services.TryAddSingleton<StreamPublisher>();
+        silo.Services.TryAddSingleton<IPublishedTypes, StreamTypes>();
         var settings = options.ToSettings(SubscriptionPrefix + name, inBatches: false);
         silo.Services.AddKeyedSingleton(name, (services, _) => new StreamSubscription(
             settings, options, new(settings, services.GetRequiredService<ActorsClient>(), services.GetRequiredService<TimeProvider>())));

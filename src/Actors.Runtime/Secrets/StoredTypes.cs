@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Actors.Contracts;
 using Actors.Entities;
+using Actors.Feed;
 using Actors.Jobs;
 using Actors.Sagas;
 using Actors.Sagas.Definitions;
@@ -9,7 +10,7 @@ using Actors.Schedules;
 namespace Actors.Secrets;
 
 /// <summary>Finds the type that this build has for a stored value. It returns null if it has none.</summary>
-internal sealed class StoredTypes(EntityRegistry entities, SagaRegistry sagas, JobClasses jobs)
+internal sealed class StoredTypes(EntityRegistry entities, SagaRegistry sagas, JobClasses jobs, IPublishedTypes? published = null)
 {
     private readonly ConcurrentDictionary<string, ILookup<string, Type>> _events = [];
 
@@ -57,13 +58,18 @@ internal sealed class StoredTypes(EntityRegistry entities, SagaRegistry sagas, J
     /// <summary>Returns the types with secrets that an event can have.</summary>
     internal IEnumerable<Type> EventsOf(string kind, string type)
     {
-        var hasTypes = IsEntity(kind) || kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal);
-        return hasTypes ? _events.GetOrAdd(kind, FindEvents)[type] : [];
+        if (kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal)) return _events.GetOrAdd(kind, FindEvents)[type];
+        if (!IsEntity(kind)) return published?.Find(kind, type).Where(HasSecrets) ?? [];
+
+        var renamed = entities.Find(NameOf(kind))?.Events.RecordsEmittedAs(type) ?? [];
+        return _events.GetOrAdd(kind, FindEvents)[type].Concat(renamed.Where(HasSecrets));
     }
 
     internal static bool IsEntity(string kind) => kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal);
 
     internal static string NameOf(string kind) => kind[(kind.IndexOf('/', StringComparison.Ordinal) + 1)..];
+
+    private static bool HasSecrets(Type record) => !record.ContainsGenericParameters && !DeclaredSecrets.Of(JsonShape.Of(record)).IsEmpty;
 
     private Type? CommandOf(string type, string command) => entities.Find(type)?.FindCommand(command)?.CommandType;
 
@@ -75,7 +81,7 @@ internal sealed class StoredTypes(EntityRegistry entities, SagaRegistry sagas, J
             ? entities.Find(NameOf(kind))?.Events.Records ?? []
             : Blueprints.Where(blueprint => blueprint.Plan.Definition == NameOf(kind)).SelectMany(blueprint => blueprint.EventTypes);
         var named = from record in records
-                    where !record.ContainsGenericParameters && !DeclaredSecrets.Of(JsonShape.Of(record)).IsEmpty
+                    where HasSecrets(record)
                     from name in Declarations.NamesOf(record)
                     select (Name: name, Record: record);
         return named.ToLookup(one => one.Name, one => one.Record);

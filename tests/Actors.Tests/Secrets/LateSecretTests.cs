@@ -74,10 +74,9 @@ public sealed class LateSecretTests : IDisposable
         await host.AdvanceAsync(TimeSpan.FromSeconds(61));
         Assert.Equal(SagaStatus.Completed, (await host.Client.Sagas.Get<App<SecretCard>.Pay>("1").DescribeAsync(Cancel)).Status);
 
-        var charged = host.Services.GetRequiredService<List<string>>();
-        await Eventually.HoldsAsync(() => charged.Count > 0);
+        // A move of the clock waits until a job is claimed, and not until it has run.
         await host.SettleAsync(cancellationToken: Cancel);
-        Assert.Equal([Number], charged);
+        Assert.Equal([Number], host.Services.GetRequiredService<List<string>>());
     }
 
     private static async Task<string> KeepAsync(ActorsTestHost host)
