@@ -13,7 +13,10 @@ internal static class LegacyTenants
 
     /// <summary>Whether a tag is such a value of a tenant, as "tenantId:acme" is. Work with it lacks the tenant's own tag.</summary>
     internal static bool IsTagOf(string tenant, string? tag)
-        => tag?.Split(':', 2) is [var name, var value] && value == tenant && name != Tenants.Name && Tenants.IsMentionedIn(name);
+    {
+        if (tag?.Split(':', 2) is not [var name, var value] || value != tenant) return false;
+        return name != Tenants.Name && Tenants.IsMentionedIn(name);
+    }
 
     private static bool IsId(string name)
         => name.EndsWith("id", StringComparison.OrdinalIgnoreCase) || name.Equals(Tenants.Name, StringComparison.OrdinalIgnoreCase);
