@@ -8,7 +8,7 @@ internal sealed class StreamTypes : IPublishedTypes
 {
     private readonly ConcurrentDictionary<string, Type[]> _byName = [];
 
-    public IEnumerable<Type> Find(string kind, string name)
+    public IReadOnlyCollection<Type> Find(string kind, string name)
         => kind.StartsWith(EventBatch.StreamPrefix, StringComparison.Ordinal) ? _byName.GetOrAdd(name, FindNamed) : [];
 
     private static Type[] FindNamed(string name)

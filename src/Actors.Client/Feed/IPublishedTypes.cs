@@ -4,5 +4,5 @@ namespace Actors.Feed;
 internal interface IPublishedTypes
 {
     /// <summary>Returns the types that an event of this kind and name can have.</summary>
-    IEnumerable<Type> Find(string kind, string name);
+    IReadOnlyCollection<Type> Find(string kind, string name);
 }

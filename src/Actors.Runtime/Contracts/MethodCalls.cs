@@ -66,12 +66,6 @@ internal static class MethodCalls
         }
     }
 
-    /// <summary>Returns the constant texts of a method.</summary>
-    internal static IEnumerable<string> TextsIn(MethodBase method)
-        => from instruction in Instructions(method.GetMethodBody()?.GetILAsByteArray() ?? [])
-           where instruction.Code == OpCodes.Ldstr
-           select method.Module.ResolveString(instruction.Operand);
-
     private static IEnumerable<(int Start, OpCode Code, int Operand)> Instructions(byte[] body)
     {
         for (var at = 0; at < body.Length;)

@@ -22,7 +22,7 @@ internal sealed class EmittedEvents
     private readonly HashSet<Type> _types = [];
     private readonly HashSet<Type> _constructed = [];
     private readonly HashSet<Type> _emitted = [];
-    private readonly List<(Type Record, HashSet<string> Texts)> _withOwnName = [];
+    private readonly HashSet<Type> _withOwnName = [];
     private readonly HashSet<MethodBase> _visited = [];
     private readonly Queue<MethodBase> _open = [];
     private readonly Dictionary<Assembly, bool> _canEmit = [];
@@ -40,7 +40,7 @@ internal sealed class EmittedEvents
         while (_open.TryDequeue(out var method))
         {
             if (!_visited.Add(method)) continue;
-            foreach (var call in MethodCalls.In(method)) Follow(call, method);
+            foreach (var call in MethodCalls.In(method)) Follow(call);
         }
     }
 
@@ -52,16 +52,11 @@ internal sealed class EmittedEvents
     internal bool MayInclude(string type)
         => !_isComplete || OfEveryEntity.Contains(type) || _types.Any(record => Declarations.NamesOf(record).Contains(type));
 
-    /// <summary>The records that may be emitted under this name instead of their own.</summary>
-    internal IEnumerable<Type> RecordsEmittedAs(string type)
+    /// <summary>The types that may be emitted under this name instead of their own. <c>object</c> stands for an unknown one.</summary>
+    internal IReadOnlyCollection<Type> TypesEmittedAs(string name)
     {
-        if (_withOwnName.Count == 0 || OfEveryEntity.Contains(type)) return [];
-
-        var spelled = _withOwnName.FindAll(one => one.Texts.Contains(type));
-        if (spelled.Count > 0) return spelled.Select(one => one.Record);
-
-        // A name that is computed can be that of any of them.
-        return _emitted.Any(record => Declarations.NamesOf(record).Contains(type)) ? [] : _withOwnName.Select(one => one.Record);
+        if (_withOwnName.Count == 0 || OfEveryEntity.Contains(name)) return [];
+        return _emitted.Any(record => Declarations.NamesOf(record).Contains(name)) ? [] : _withOwnName;
     }
 
     private static bool IsHandler(Type type)
@@ -73,13 +68,13 @@ internal sealed class EmittedEvents
     private static bool IsResult(Type? type)
         => type is not null && (type.IsAssignableTo(typeof(HandlerResult)) || type == typeof(HandlerRefusal));
 
-    private void Follow(MethodCall call, MethodBase caller)
+    private void Follow(MethodCall call)
     {
         var (method, owner) = (call.Method, call.Method.DeclaringType);
         var result = (method as MethodInfo)?.ReturnType ?? owner;
         if (result is not null) _types.Add(result);
         if (method.IsConstructor && owner is not null) _constructed.Add(owner);
-        if (IsResult(owner) && method.Name is "Emit" or "EmitLatest") AddEmitted(call, caller);
+        if (IsResult(owner) && method.Name is "Emit" or "EmitLatest") AddEmitted(call);
 
         // An override or a delegate can be any code. Results have only one virtual method, which copies them.
         var hidesCode = method.IsVirtual && !method.IsFinal && IsResult(result) && !IsResult(owner);
@@ -91,7 +86,7 @@ internal sealed class EmittedEvents
         foreach (var step in iterator.StateMachineType.GetMethods(BindingFlags.Instance | BindingFlags.NonPublic)) _open.Enqueue(step);
     }
 
-    private void AddEmitted(MethodCall call, MethodBase caller)
+    private void AddEmitted(MethodCall call)
     {
         var hasOwnName = call.Method.GetParameters().Length > 1;
         foreach (var argument in call.OtherArguments.Append(call.LastArgument))
@@ -104,7 +99,7 @@ internal sealed class EmittedEvents
             else
             {
                 _isComplete = false;
-                if (hasOwnName && argument is not null) _withOwnName.Add((argument, [.. MethodCalls.TextsIn(caller)]));
+                if (hasOwnName) _withOwnName.Add(argument ?? typeof(object));
             }
         }
     }

@@ -68,6 +68,7 @@ internal sealed class ReplyMarks(IServiceProvider services) : IIncomingGrainCall
     private FeedEvent Mark(FeedEvent stored)
     {
         var data = Types.EventsOf(stored.Kind, stored.Type).Aggregate(stored.Data, (json, type) => DeclaredSecrets.Mark(json, type));
+        data = UntypedEvents.Mark(data, Types.CandidatesOf(stored.Kind, stored.Type));
         return ReferenceEquals(data, stored.Data) ? stored : stored with { Data = data };
     }
 

@@ -58,18 +58,19 @@ internal sealed class StoredTypes(EntityRegistry entities, SagaRegistry sagas, J
     /// <summary>Returns the types with secrets that an event can have.</summary>
     internal IEnumerable<Type> EventsOf(string kind, string type)
     {
-        if (kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal)) return _events.GetOrAdd(kind, FindEvents)[type];
-        if (!IsEntity(kind)) return published?.Find(kind, type).Where(HasSecrets) ?? [];
-
-        var renamed = entities.Find(NameOf(kind))?.Events.RecordsEmittedAs(type) ?? [];
-        return _events.GetOrAdd(kind, FindEvents)[type].Concat(renamed.Where(HasSecrets));
+        var hasTypes = IsEntity(kind) || kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal);
+        return hasTypes ? _events.GetOrAdd(kind, FindEvents)[type] : [];
     }
+
+    /// <summary>Returns all types that an event of a stream, or one with a name of its own, can have.</summary>
+    internal IReadOnlyCollection<Type> CandidatesOf(string kind, string type)
+        => (IsEntity(kind) ? entities.Find(NameOf(kind))?.Events.TypesEmittedAs(type) : published?.Find(kind, type)) ?? [];
 
     internal static bool IsEntity(string kind) => kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal);
 
     internal static string NameOf(string kind) => kind[(kind.IndexOf('/', StringComparison.Ordinal) + 1)..];
 
-    private static bool HasSecrets(Type record) => !record.ContainsGenericParameters && !DeclaredSecrets.Of(JsonShape.Of(record)).IsEmpty;
+    internal static bool HasSecrets(Type record) => !record.ContainsGenericParameters && !DeclaredSecrets.Of(JsonShape.Of(record)).IsEmpty;
 
     private Type? CommandOf(string type, string command) => entities.Find(type)?.FindCommand(command)?.CommandType;
 
