@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Transactions;
 using Actors.EntityFrameworkCore;
@@ -37,6 +38,23 @@ public static class ActorsSaveDbContextExtensions
     }
 
     /// <inheritdoc cref="SaveWithMessagesAsync(DbContext, Action, CancellationToken)"/>
+    public static Task SaveWithMessagesAsync(
+        this DbContext context, Func<ValueTask> addMessages, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(addMessages);
+        return context.SaveWithMessagesAsync(() => addMessages().AsTask(), cancellationToken);
+    }
+
+    /// <inheritdoc cref="SaveWithMessagesAsync(DbContext, Action, CancellationToken)"/>
+    public static Task SaveWithMessagesAsync<TResult>(
+        this DbContext context, Func<ValueTask<TResult>> addMessages, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(addMessages);
+        return context.SaveWithMessagesAsync(() => addMessages().AsTask(), cancellationToken);
+    }
+
+    /// <inheritdoc cref="SaveWithMessagesAsync(DbContext, Action, CancellationToken)"/>
+    [OverloadResolutionPriority(1)] // An async lambda could return a ValueTask as well.
     public static async Task SaveWithMessagesAsync(
         this DbContext context, Func<Task> addMessages, CancellationToken cancellationToken = default)
     {

@@ -32,6 +32,25 @@ public sealed class GeneratedIdTests : IDisposable
     }
 
     [Fact]
+    public async Task A_lambda_that_returns_a_value_task_is_waited_for()
+    {
+        await _db.SaveWithMessagesAsync(() => PublishAsync(), Cancel);
+        Assert.Equal((0, 1), Stored);
+
+        await _db.SaveWithMessagesAsync(() => CountAsync(), Cancel);
+        Assert.Equal((0, 2), Stored);
+
+        async ValueTask PublishAsync() => await CountAsync();
+
+        async ValueTask<int> CountAsync()
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), Cancel);
+            _db.Enqueue(new Mail(1));
+            return 1;
+        }
+    }
+
+    [Fact]
     public async Task A_lambda_that_awaits_is_waited_for()
     {
         var order = _db.Add(new Order()).Entity;
