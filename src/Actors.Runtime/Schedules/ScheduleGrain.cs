@@ -51,7 +51,11 @@ internal sealed partial class ScheduleGrain(
     public Task<bool> DeleteAsync(CancellationToken cancellationToken) => DeleteAnyAsync(() => ServeAsync(DeleteOwnAsync, Throw));
 
     public Task<bool> DeleteIfAsync(long version, CancellationToken cancellationToken)
-        => ServeAsync(() => Cell.DeleteIfAsync(state => state.Revision == version, ScheduleMachine.Delete), Throw);
+    {
+        var caller = ActorsContext.Current;
+        return ServeAsync(
+            () => Cell.DeleteIfAsync(state => state.Revision == version, image => ScheduleMachine.Delete(image, caller)), Throw);
+    }
 
     public async Task<Clearing> ClearAsync(ClearRecord request, CancellationToken cancellationToken)
     {
@@ -131,7 +135,8 @@ internal sealed partial class ScheduleGrain(
 
     private async Task<bool> DeleteOwnAsync()
     {
-        var existed = await Cell.ExecuteAsync((image, _) => ScheduleMachine.Delete(image));
+        var caller = ActorsContext.Current;
+        var existed = await Cell.ExecuteAsync((image, _) => ScheduleMachine.Delete(image, caller));
         if (!existed) await Cell.ConfirmAsync();
         Watch.Follow(null);
         RetireIfSpent();

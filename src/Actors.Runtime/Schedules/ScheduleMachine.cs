@@ -25,8 +25,8 @@ internal static class ScheduleMachine
     /// <summary>The tenant would adopt the schedule, and its removal would then delete it.</summary>
     private static readonly Refusal OfAllTenants = new(
         ActorsErrorCode.OtherTenant,
-        "This schedule belongs to no tenant, so a tenant cannot replace it. Nothing was changed. Put it inside ActorsContext.Leave(), "
-        + "or give the tenant's schedule a name of its own, such as '{tenant}-{name}'.");
+        "This schedule belongs to no tenant, so a tenant cannot replace or delete it. Nothing was changed. "
+        + "Do that inside ActorsContext.Leave(), or give the tenant's schedule a name of its own, such as '{tenant}-{name}'.");
 
     private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
@@ -46,8 +46,7 @@ internal static class ScheduleMachine
         ActorsContext? caller = null)
     {
         var stored = image.State;
-        var isOfAnother = caller?.Caller is not null && caller.Caller != stored?.Context.Caller;
-        if (stored is { Context.Tenant: null } && isOfAnother) return Refuse(OfAllTenants);
+        if (IsClosedTo(stored, caller)) return Refuse(OfAllTenants);
         if (Merge(KeptContext(stored, schedule, caller), caller) is not { } context) return Refuse(ContextTooLarge);
         DateTimeOffset? registeredAt = schedule.IsRegistered ? stored?.RegisteredAt ?? now.Utc : null;
         schedule = schedule with { IsRegistered = false, KeepsContext = false };
@@ -78,9 +77,12 @@ internal static class ScheduleMachine
         return ended with { Events = ended.Events.Add(Audit("schedule-changed")) };
     }
 
-    internal static Decision<ScheduleState, bool> Delete(RecordImage<ScheduleState> image) => image.Exists
-        ? Decide.Remove<ScheduleState, bool>(true, [Audit("schedule-deleted")])
-        : Decide.Keep<ScheduleState, bool>(false);
+    internal static Decision<ScheduleState, bool> Delete(RecordImage<ScheduleState> image, ActorsContext? caller = null)
+    {
+        if (IsClosedTo(image.State, caller)) throw new ActorsException(OfAllTenants);
+        if (!image.Exists) return Decide.Keep<ScheduleState, bool>(false);
+        return Decide.Remove<ScheduleState, bool>(true, [Audit("schedule-deleted")]);
+    }
 
     /// <summary>Deletes the schedule for a purge, which then erases its earlier events.</summary>
     internal static Decision<ScheduleState, Clearing> Clear(RecordImage<ScheduleState> image)
@@ -276,6 +278,10 @@ internal static class ScheduleMachine
 
     private static ScheduleOutcome Send(ScheduleState state)
         => new() { Sends = new RunToSend(state.Runs[0], state.Schedule.Target, state.Schedule.Tags, state.Context) };
+
+    /// <summary>Whether a tenant or a visitor meets a schedule that serves all tenants.</summary>
+    private static bool IsClosedTo(ScheduleState? stored, ActorsContext? caller)
+        => stored is { Context.Tenant: null } && caller?.Caller is { } tenant && tenant != stored.Context.Caller;
 
     private static Decision<ScheduleState, ScheduleOutcome> GiveUp(ScheduleState state, string why, Moment now)
     {

@@ -84,6 +84,10 @@ public sealed class VisitorTests : MarketTest
         await Client.Schedules.PutAsync("daily", schedule, Cancel);
 
         await RefusesAsync(Nobody, () => Client.Schedules.PutAsync("daily", schedule));
+        await RefusesAsync(Nobody, () => Client.Schedules.DeleteAsync("daily"));
+        await RefusesAsync("acme", () => Client.Schedules.DeleteAsync("daily"));
+
+        Assert.True(await Client.Schedules.DeleteAsync("daily", Cancel));
     }
 
     [Fact]
