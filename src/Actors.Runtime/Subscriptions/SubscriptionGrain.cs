@@ -72,7 +72,8 @@ internal sealed class SubscriptionGrain(DestinationCheck destinations, Selection
     public async Task<SubscriptionReply> ActAsync(ActOnSubscription command, CancellationToken cancellationToken)
     {
         var isSeek = command.Verb == SubscriptionVerb.Seek;
-        var (to, gap, refusal) = isSeek ? await starts.ResolveSeekAsync(command.To, Cell.Now.Utc, cancellationToken) : new("");
+        var events = Cell.Image.State?.Events;
+        var (to, gap, refusal) = isSeek ? await starts.ResolveSeekAsync(command.To, events, Cell.Now.Utc, cancellationToken) : new("");
         if (refusal is not null) return new SubscriptionReply.Refused(refusal);
 
         try

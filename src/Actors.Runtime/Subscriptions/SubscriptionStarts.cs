@@ -20,12 +20,15 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
         => $"It may have missed events, because those from before {until:O} are deleted. If it needs them, rebuild from the states.";
 
     /// <summary>Refuses no time: a subscriber must be able to start, however old its time has become.</summary>
-    internal async Task<SubscriptionStart> ResolveAsync(string? from, DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task<SubscriptionStart> ResolveAsync(
+        string? from, EventSelection? events, DateTimeOffset now, CancellationToken cancellationToken)
     {
+        var counted = events is null ? EventQuery.Everything : new EventQuery(events.Kind, events.Prefix) { Types = events.Types };
+
         // The oldest event of today. A reader that begins at FeedCursor.Start would skip events that are purged before it reads them.
         var cursor = from?.Length == 0
             ? await store.AskAsync(one => one.FeedStartAsync(new FeedStart(DateTimeOffset.UnixEpoch), cancellationToken))
-            : await FeedStarts.ResolveAsync(store, from, EventQuery.Everything, cancellationToken);
+            : await FeedStarts.ResolveAsync(store, from, counted, cancellationToken);
         if (cursor is null) return new SubscriptionStart("", Refusal: FeedStarts.Refuse(from));
 
         var first = await store.AskAsync(one => one.ReadFeedAsync(cursor, new FeedFilter(), limit: 1, cancellationToken));
@@ -43,7 +46,7 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
     /// <summary>For a new subscription.</summary>
     internal async Task<SubscriptionStart> ResolveAsync(OpenSubscription command, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var start = await ResolveAsync(command.From, now, cancellationToken);
+        var start = await ResolveAsync(command.From, command.Events, now, cancellationToken);
 
         // In a quiet store, the oldest event that is kept can be younger than the host, although none of its time was deleted.
         return command.StartsWithHost && !IsPastRetention(command.From, now) ? start with { GapUntil = null } : start;
@@ -54,9 +57,10 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
         => store.AskAsync(one => one.FeedStartAsync(new FeedStart(time), cancellationToken));
 
     /// <summary>For a seek, which is refused if its time is before the retention and events were deleted since.</summary>
-    internal async Task<SubscriptionStart> ResolveSeekAsync(string? to, DateTimeOffset now, CancellationToken cancellationToken)
+    internal async Task<SubscriptionStart> ResolveSeekAsync(
+        string? to, EventSelection? events, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var start = await ResolveAsync(to == SubscriptionRules.NextEvent ? null : to, now, cancellationToken);
+        var start = await ResolveAsync(to == SubscriptionRules.NextEvent ? null : to, events, now, cancellationToken);
         if (!IsPastRetention(to, now) || start.GapUntil is not { } keptSince) return start;
 
         var detail = $"Events from before {keptSince:O} are deleted. Nothing was changed. "

@@ -24,4 +24,22 @@ public sealed class SeekTests
         Assert.Equal(expectedStatus, status);
         Assert.Equal(waiting, (await host.Client.Subscriptions.DescribeAsync("mail", Cancel))!.Lag?.Events);
     }
+
+    [Fact]
+    public async Task The_last_events_are_those_that_the_subscription_selects()
+    {
+        await using var host = await ActorsTestHost.StartAsync();
+        var subscriptions = host.Client.Subscriptions;
+        foreach (var id in new[] { "a", "a", "a", "b", "b", "b" })
+        {
+            await host.Client.Entities.Get<Counter>(id).ExecuteAsync(new Counter.Add(1), cancellationToken: Cancel);
+        }
+
+        var pulled = new OpenSubscription(new EventSelection("entity/counter", [], "a"), "-2") { To = new() { IsPulled = true } };
+        await subscriptions.OpenAsync("mail", pulled, Cancel);
+        Assert.Equal(2, (await subscriptions.DescribeAsync("mail", Cancel))!.Lag?.Events);
+
+        await HttpNode.SendAsync(host, HttpMethod.Post, "/v1/subscriptions/mail/actions/seek", """{"to":"-3"}""");
+        Assert.Equal(3, (await subscriptions.DescribeAsync("mail", Cancel))!.Lag?.Events);
+    }
 }
