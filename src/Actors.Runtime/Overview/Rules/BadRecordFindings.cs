@@ -11,6 +11,8 @@ namespace Actors.Overview;
 internal static class BadRecordFindings
 {
     private const string Repair = "Fix the cause, or copy the row from a backup.";
+    private const string SagaPurge = "actors saga purge --reason unreadable";
+    private const string EntityPurge = "actors entity purge --reason unreadable";
 
     internal static Finding Of(StoredRecord row, string cause)
     {
@@ -27,18 +29,18 @@ internal static class BadRecordFindings
         var name = kind[(kind.IndexOf('/', StringComparison.Ordinal) + 1)..];
         if (WorkRows.IsJob(row))
         {
-            var command = JobStandIn.Of(row).IsFinal ? "actors saga purge" : "actors job cancel";
+            var command = JobStandIn.Of(row).IsFinal ? SagaPurge : "actors job cancel";
             return (new FindingSubject(SubjectKind.Job, name, id), Shell.Command(command, name, id));
         }
 
         if (kind.StartsWith(SagaKeys.KindPrefix, StringComparison.Ordinal))
         {
-            return (new FindingSubject(SubjectKind.Saga, name, id), Shell.Command("actors saga purge", name, id));
+            return (new FindingSubject(SubjectKind.Saga, name, id), Shell.Command(SagaPurge, name, id));
         }
 
         if (kind.StartsWith(EntityAttribute.KindPrefix, StringComparison.Ordinal))
         {
-            return (new FindingSubject(SubjectKind.Entity, name, id), Shell.Command("actors entity purge", name, id));
+            return (new FindingSubject(SubjectKind.Entity, name, id), Shell.Command(EntityPurge, name, id));
         }
 
         return kind switch
