@@ -20,6 +20,9 @@ public sealed class TenantConnectionTests(PostgresBooks silo) : IAsyncLifetime
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private PostgresServer _server = null!;
 
+    // It keeps its connection, because each new one would cost a process of the server.
+    private NpgsqlDataSource? _monitor;
+
     public enum Setup
     {
         Plain,
@@ -36,6 +39,7 @@ public sealed class TenantConnectionTests(PostgresBooks silo) : IAsyncLifetime
         await _server.StopAsync(Cancel);
         _server.Arguments = ["-c", "max_connections=100", "-c", "fsync=off", "-c", "autovacuum=off"];
         await _server.StartAsync(Cancel);
+        _monitor = NpgsqlDataSource.Create($"{_server.ConnectionString}{PostgresServer.Patient};Pooling=true");
         await _server.ExecuteAsync("create role app login password 'secret'", Cancel);
         await _server.AskForPasswordAsync("app", Cancel);
         await _server.ExecuteAsync("create database model owner app", Cancel);
@@ -46,6 +50,7 @@ public sealed class TenantConnectionTests(PostgresBooks silo) : IAsyncLifetime
     {
         _end.SetResult();
         await _app.DisposeAsync();
+        if (_monitor is not null) await _monitor.DisposeAsync();
         if (_server is not null) await _server.DisposeAsync();
     }
 
@@ -215,9 +220,8 @@ public sealed class TenantConnectionTests(PostgresBooks silo) : IAsyncLifetime
 
     private async Task<int> CountConnectionsAsync()
     {
-        const string query = "select count(*) from pg_stat_activity where application_name = 'outbox'";
-        var count = await _server.ScalarAsync("postgres", query, Cancel);
-        return int.Parse(count, System.Globalization.CultureInfo.InvariantCulture);
+        await using var count = _monitor!.CreateCommand("select count(*)::int from pg_stat_activity where application_name = 'outbox'");
+        return (int)(await count.ExecuteScalarAsync(Cancel))!;
     }
 
     /// <summary>Returns the highest count.</summary>

@@ -5,6 +5,7 @@ using Actors.Subscriptions;
 using Actors.Sweeping;
 using Actors.Testing;
 using Actors.Tests.Storage;
+using Actors.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Actors.Tests.Subscriptions;
@@ -31,11 +32,8 @@ public sealed class RetentionTests
         Assert.Equal((20, 2L), (await KeptDaysAsync(), (await DescribeAsync()).Lag!.Events));
 
         await host.AdvanceAsync(TimeSpan.FromDays(11));
-        for (var tries = 0; tries < 600 && (await DescribeAsync()).Status != SubscriptionStatus.Stopped; tries++)
-        {
-            await host.AdvanceAsync(TimeSpan.FromMinutes(1));
-            await Task.Delay(50, Cancel);
-        }
+        await Eventually.StepAsync(
+            async () => (await DescribeAsync()).Status == SubscriptionStatus.Stopped, () => host.AdvanceAsync(TimeSpan.FromMinutes(1)));
 
         var stopped = await DescribeAsync();
         Assert.Equal((SubscriptionStatus.Stopped, SubscriptionRules.EventsLost), (stopped.Status, stopped.Reason));

@@ -1,5 +1,6 @@
 using Actors.Storage;
 using Actors.Storage.Postgres;
+using Actors.Tests.Support;
 using static Actors.Tests.Storage.OpenStore;
 
 namespace Actors.Tests.Storage;
@@ -43,7 +44,10 @@ internal sealed class GrowingStore : IAsyncDisposable
 
     internal async Task<OpenStore> StartSiloAsync(TimeSpan? lockTimeout = null)
     {
-        var options = Addresses.Select(address => new PostgresStorageOptions { ConnectionString = address }).ToList();
+        // A step whose commit times out on a busy machine has an unknown outcome, and the test would not know where the move is.
+        var options = Addresses
+            .Select(address => new PostgresStorageOptions { ConnectionString = address, CommandTimeout = Eventually.DefaultTimeout })
+            .ToList();
         foreach (var one in options) one.LockTimeout = lockTimeout ?? one.LockTimeout;
         _silos.Add(await OfAsync(TimeProvider.System, [.. options.Select(one => new PostgresDatabase(one))]));
         return _silos[^1];
