@@ -2,7 +2,7 @@ namespace Actors.Storage;
 
 /// <summary>
 /// Orders by kind, then by key, both by UTF-8 bytes like the binary collations of the databases. UTF-16 order differs for characters
-/// outside the basic plane, so this compares runes.
+/// outside the basic plane.
 /// </summary>
 internal sealed class Utf8KeyOrder : IComparer<RecordKey>
 {
@@ -16,16 +16,11 @@ internal sealed class Utf8KeyOrder : IComparer<RecordKey>
 
     internal static int Compare(string x, string y)
     {
-        // Code point order equals UTF-8 byte order.
-        var left = x.EnumerateRunes();
-        var right = y.EnumerateRunes();
-        while (true)
-        {
-            var more = left.MoveNext();
-            if (!right.MoveNext()) return more ? 1 : 0;
-            if (!more) return -1;
-            var byRune = left.Current.CompareTo(right.Current);
-            if (byRune != 0) return byRune;
-        }
+        var common = x.AsSpan().CommonPrefixLength(y);
+        if (common == x.Length || common == y.Length) return x.Length.CompareTo(y.Length);
+        return RankOf(x[common]).CompareTo(RankOf(y[common]));
     }
+
+    // UTF-8 has the order of code points, and a surrogate stands for one above all others.
+    private static int RankOf(char unit) => char.IsSurrogate(unit) ? unit + 0x10000 : unit;
 }
