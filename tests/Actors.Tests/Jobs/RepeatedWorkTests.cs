@@ -43,7 +43,10 @@ public sealed class RepeatedWorkTests(RepeatedWorkTests.Node node) : IClassFixtu
 
         await AdvanceAsync(TwoDays);
 
-        await Eventually.StepAsync(() => node.Replays.Count(call => call.Id == "step") >= 2, () => AdvanceAsync(TwoDays));
+        // Only once: a further jump could end the attempt before its command is answered.
+        await node.Host.AdvanceAsync(TimeSpan.FromDays(5));
+
+        await Eventually.HoldsAsync(() => node.Replays.Count(call => call.Id == "step") == 2);
         Assert.Single(node.Replays, call => call is ("step", IsReplay: false));
     }
 
