@@ -95,7 +95,7 @@ internal sealed class FeedGrain(
     private static bool MayHaveRenames(string? kind) => kind is null || kind.Split('/')[0] is GrainTypes.Entity or GrainTypes.Saga;
 
     /// <summary>Returns all types under which the selected events can be stored.</summary>
-    private static ImmutableArray<string> Widen(string? kind, ImmutableArray<string> types, EventRenames renames)
+    internal static ImmutableArray<string> Widen(string? kind, ImmutableArray<string> types, EventRenames renames)
         => AuditEvents.Expand(renames.Widen(kind, types));
 
     /// <summary>Gives the events their other names. Leaves out those that only a rename in another kind has let through.</summary>

@@ -14,7 +14,7 @@ namespace Actors.Subscriptions;
 internal readonly record struct SubscriptionStart(string Cursor, DateTimeOffset? GapUntil = null, Refusal? Refusal = null);
 
 /// <summary>Finds the position for a start such as a time, and whether events before it are missing.</summary>
-internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOptions> options)
+internal sealed class SubscriptionStarts(StoreEvents store, EventNames names, IOptions<SweepOptions> options)
 {
     internal static string ExplainGap(DateTimeOffset until)
         => $"It may have missed events, because those from before {until:O} are deleted. If it needs them, rebuild from the states.";
@@ -23,7 +23,12 @@ internal sealed class SubscriptionStarts(StoreEvents store, IOptions<SweepOption
     private async Task<SubscriptionStart> ResolveAsync(
         string? from, EventSelection? events, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var counted = events is null ? EventQuery.Everything : new EventQuery(events.Kind, events.Prefix) { Types = events.Types };
+        var counted = EventQuery.Everything;
+        if (events is not null && FeedStarts.ReadLast(from) is not null)
+        {
+            var renames = await names.ReadAsync().WaitAsync(cancellationToken);
+            counted = new EventQuery(events.Kind, events.Prefix) { Types = FeedGrain.Widen(events.Kind, events.Types, renames) };
+        }
 
         // The oldest event of today. A reader that begins at FeedCursor.Start would skip events that are purged before it reads them.
         var cursor = from?.Length == 0

@@ -41,5 +41,9 @@ public sealed class SeekTests
 
         await HttpNode.SendAsync(host, HttpMethod.Post, "/v1/subscriptions/mail/actions/seek", """{"to":"-3"}""");
         Assert.Equal(3, (await subscriptions.DescribeAsync("mail", Cancel))!.Lag?.Events);
+
+        // This group has the event of the seek, and then that of the new subscription itself.
+        await subscriptions.OpenAsync("audit", pulled with { Events = new EventSelection(null, ["audit"]), From = "-1" }, Cancel);
+        Assert.Equal(2, (await subscriptions.DescribeAsync("audit", Cancel))!.Lag?.Events);
     }
 }
