@@ -13,16 +13,29 @@ internal static class UntypedEvents
         if (!candidates.Any(StoredTypes.HasSecrets)) return json;
 
         var tree = OtherForms.Parse(json);
-        var fitting = candidates.Where(type => !type.ContainsGenericParameters && Fits(tree, JsonShape.Of(type)));
-        return fitting.Select(type => DeclaredSecrets.Mark(json, type)).Distinct().ToList() is [var agreed] ? agreed : json;
+        var shapes = candidates.Where(type => !type.ContainsGenericParameters).Select(type => JsonShape.Of(type));
+        var possible = shapes.Where(shape => HasForm(tree, shape)).ToList();
+        var fitting = possible.FindAll(shape => KnowsAll(tree, shape));
+
+        // None fits if a member was dropped, or a derived type has added one.
+        var marked = (fitting.Count > 0 ? fitting : possible).Select(shape => DeclaredSecrets.Mark(json, shape.Type));
+        return marked.Distinct().ToList() is [var agreed] ? agreed : json;
     }
 
-    private static bool Fits(JsonNode? tree, JsonShape shape) => shape.Kind switch
+    private static bool HasForm(JsonNode? tree, JsonShape shape) => shape.Kind switch
     {
-        JsonTypeInfoKind.Object => tree is JsonObject members && members.All(member => Knows(shape.ShapeOf(members), member.Key)),
+        JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary => tree is JsonObject,
         JsonTypeInfoKind.Enumerable => tree is JsonArray,
-        _ => true,
+        _ => tree is JsonValue || !IsSingleValue(shape.Type),
     };
+
+    private static bool IsSingleValue(Type type) => type.IsAssignableTo(typeof(IConvertible)) || type.IsAssignableTo(typeof(IFormattable));
+
+    private static bool KnowsAll(JsonNode? tree, JsonShape shape)
+    {
+        if (shape.Kind != JsonTypeInfoKind.Object || tree is not JsonObject members) return true;
+        return members.All(member => Knows(shape.ShapeOf(members), member.Key));
+    }
 
     private static bool Knows(JsonShape shape, string name)
     {

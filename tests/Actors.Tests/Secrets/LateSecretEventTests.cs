@@ -22,6 +22,7 @@ public sealed class LateSecretEventTests
             actors => actors.AddEntity<Till>(),
             silo => silo.AddActorsStreams("actors").Services.AddSingleton<Inbox>());
         await host.StoreAsync("a", new PublishedEvent("card-swiped", Swipe));
+        await host.StoreAsync("a", new PublishedEvent("card-swiped", """{"card":"4111","dropped":true}"""));
         var write = new RecordWrite
         {
             Key = RecordKey.Create("entity/till", "1"),
@@ -32,7 +33,7 @@ public sealed class LateSecretEventTests
         };
         Assert.Equal(WriteResult.Committed, await host.Services.GetRequiredService<RecordStore>().CommitAsync(write));
 
-        Assert.Equal(["***"], await ReadFirstMembersAsync(host, "stream/parity"));
+        Assert.Equal(["***", "***"], await ReadFirstMembersAsync(host, "stream/parity"));
         Assert.Equal(["***", "***", "ada", "birthday"], (await ReadFirstMembersAsync(host, "entity/till")).Order(StringComparer.Ordinal));
     }
 
@@ -67,6 +68,7 @@ public sealed class LateSecretEventTests
 
         public HandlerResult Handle(Greet command) => Update(State)
             .Emit("greeted", new Greeting("birthday"))
+            .Emit("named", "ada")
             .Emit("pin-set", new PinSet("1234"))
             .Emit("nick-set", new NickSet("ada"));
     }
